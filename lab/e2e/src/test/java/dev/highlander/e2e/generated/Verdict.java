@@ -45,10 +45,12 @@ record Verdict(List<String> violations, List<String> findings) {
         String step = outcome.step().toString();
         outcome.twin().problem().ifPresent(problem -> violations.add("twin: in " + step + ", " + problem));
         outcome.guarded().error()
-                .ifPresent(error -> (isProbeConflict(testCase, outcomes, error) ? findings : violations)
+                .ifPresent(error -> (isLeftoverProbe(testCase, outcomes, error) ? findings : violations)
                         .add("operation failed: in " + step + ", " + error));
-        outcome.guarded().unsettled().ifPresent(missing -> (testCase.mayStall(outcome.step()) ? findings : violations)
-                .add("stalled: in " + step + ", " + missing));
+        outcome.guarded().unsettled().ifPresent(missing -> {
+            boolean knownLimit = testCase.mayStall(outcome.step()) || isLeftoverProbe(testCase, outcomes, missing);
+            (knownLimit ? findings : violations).add("stalled: in " + step + ", " + missing);
+        });
         if (outcome.guarded().problem().isEmpty() && outcome.twin().problem().isEmpty()) {
             OutageLimit.of(testCase, outcomes)
                     .filter(limit -> outcome.guarded().outage().compareTo(limit.duration()) > 0)
@@ -58,10 +60,10 @@ record Verdict(List<String> violations, List<String> findings) {
         }
     }
 
-    /** After an undo to an unguarded revision, an apply removes the probe's original handler only with a controller's help, and never by Helm 3. */
-    private static boolean isProbeConflict(Case testCase, List<Outcome> outcomes, String error) {
+    /** After an undo to an unguarded revision, an apply removes the original probes only with a controller's help, and never by Helm 3. */
+    private static boolean isLeftoverProbe(Case testCase, List<Outcome> outcomes, String problem) {
         return (!testCase.hasController() || testCase.tool() == Tool.HELM_3)
-                && error.contains("more than 1 handler type")
+                && (problem.contains("more than 1 handler type") || problem.startsWith(Workload.LEFTOVER_PROBE))
                 && outcomes.stream().map(Outcome::step)
                         .anyMatch(step -> step.operation() == Operation.ROLLOUT_UNDO && !step.revision().guarded());
     }

@@ -88,6 +88,23 @@ class VerdictTest {
         assertThat(Verdict.of(testCase(false), outcomes, none, List.of()).violations()).isEmpty();
     }
 
+    @Test
+    void aLeftoverProbeIsAKnownLimitOnlyAfterAnUndoThatNoControllerCanRepair() {
+        Outcome undo = outcome(Operation.ROLLOUT_UNDO, UNGUARDED, SETTLED);
+        Outcome leftover = outcome(Operation.ADD_GUARD, GUARDED,
+                new Side(Duration.ZERO, Optional.empty(), Optional.of(Workload.LEFTOVER_PROBE)));
+        Outcome otherStall = outcome(Operation.ADD_GUARD, GUARDED, STALLED);
+        Case helm3 = new Case(0, SHAPE, Tool.HELM_3, true, List.of());
+        Heartbeats none = Heartbeats.parse(List.of());
+
+        Verdict known = Verdict.of(helm3, List.of(undo, leftover), none, List.of());
+        assertThat(known.violations()).isEmpty();
+        assertThat(known.findings()).singleElement().asString().contains(Workload.LEFTOVER_PROBE);
+        assertThat(Verdict.of(helm3, List.of(leftover), none, List.of()).violations()).hasSize(1);
+        assertThat(Verdict.of(helm3, List.of(undo, otherStall), none, List.of()).violations()).hasSize(1);
+        assertThat(Verdict.of(testCase(true), List.of(undo, leftover), none, List.of()).violations()).hasSize(1);
+    }
+
     private static List<String> violationsOfUpgrade(String... beats) {
         return Verdict.of(testCase(false), List.of(outcome(Operation.UPGRADE, new Revision(2, true), SETTLED)),
                 Heartbeats.parse(Stream.of(beats)

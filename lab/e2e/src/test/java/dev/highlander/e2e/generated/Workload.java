@@ -6,9 +6,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One side of a case in the cluster, the guarded object or its twin, with its records and its client. Tells whether it has settled. */
 final class Workload implements AutoCloseable {
+    static final String LEFTOVER_PROBE = "the object has kept probe fields that its standbys lack";
     /** About three seconds of requests. */
     private static final int STEADY_REQUESTS = 12;
 
@@ -101,7 +106,9 @@ final class Workload implements AutoCloseable {
         long ready = objects.stream().mapToLong(object -> number(object, "status", "readyReplicas")).sum();
         int wanted = withStandbys && expected.guarded() && manifest.testCase().shape().hasStandby() ? 2 : 1;
         if (ready < wanted) {
-            return Optional.of(ready + " of " + wanted + " pods are ready");
+            return Optional.of(ready > 0 && haveDifferentProbes(objects)
+                    ? LEFTOVER_PROBE
+                    : ready + " of " + wanted + " pods are ready");
         }
         return objects.stream().allMatch(Workload::isRolledOut) && pods().stream().noneMatch(Pod::isMarkedForDeletion)
                 ? Optional.empty()
@@ -146,6 +153,21 @@ final class Workload implements AutoCloseable {
                 .flatMap(type -> testbed.client().genericKubernetesResources(type).inNamespace(namespace)
                         .withLabel("app", manifest.name()).list().getItems().stream())
                 .toList();
+    }
+
+    private static boolean haveDifferentProbes(List<GenericKubernetesResource> objects) {
+        Set<Map<String, Object>> variants = new HashSet<>();
+        for (GenericKubernetesResource object : objects) {
+            List<Map<String, Object>> containers = object.get("spec", "template", "spec", "containers");
+            for (Map<String, Object> container : containers) {
+                if (Shape.MAIN.equals(container.get("name"))) {
+                    Map<String, Object> probes = new HashMap<>(container);
+                    probes.keySet().removeIf(field -> !field.endsWith("Probe"));
+                    variants.add(probes);
+                }
+            }
+        }
+        return variants.size() > 1;
     }
 
     private static boolean isRolledOut(GenericKubernetesResource object) {

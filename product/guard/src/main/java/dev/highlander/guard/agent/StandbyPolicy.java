@@ -111,7 +111,9 @@ final class StandbyPolicy {
         }
         if (!mayStart()) {
             return Optional.of("this standby does not take over, because its workload was changed without it; apply the"
-                    + " output of `highlander inject` again, or delete the Deployment of the standbys");
+                    + " output of `highlander inject` again, or delete the Deployment of the standbys. An apply keeps"
+                    + " fields that the change has added, such as a probe from `kubectl rollout undo`; remove those"
+                    + " with `kubectl edit`");
         }
         return Optional.of("this standby's revision has not served yet").filter(_ -> !proven.getAsBoolean());
     }

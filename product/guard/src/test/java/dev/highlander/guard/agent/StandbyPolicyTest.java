@@ -49,7 +49,7 @@ class StandbyPolicyTest implements TimeSource {
         policy.observeHolder(true);
         now = Duration.ofHours(1);
         assertThat(policy.takesLeaseNow(edited, true)).isFalse();
-        assertThat(policy.whyUnready()).get().asString().contains("apply");
+        assertThat(policy.whyUnready()).get().asString().contains("apply", "kubectl edit");
 
         assertThat(policy.takesLeaseNow(new Facts(Standing.CURRENT, false), false)).isTrue();
     }
