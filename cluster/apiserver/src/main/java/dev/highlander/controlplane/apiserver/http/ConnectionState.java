@@ -2,6 +2,7 @@ package dev.highlander.controlplane.apiserver.http;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Per-connection state: the client's identity, verified until its certificate expires, and whether a request is in progress. */
@@ -53,8 +54,12 @@ final class ConnectionState {
         busy = false;
     }
 
-    /** Whether the client is partway through a request's headers, given the connection's total received bytes. */
-    boolean sendsHead(long bytes) {
-        return !busy && bytes > bytesTaken;
+    /**
+     * Where the headers that the client is partway through begin, given the connection's total received bytes. Empty if
+     * it is sending none.
+     */
+    OptionalLong incompleteHeadOffset(long bytes) {
+        long taken = bytesTaken;
+        return !busy && bytes > taken ? OptionalLong.of(taken) : OptionalLong.empty();
     }
 }

@@ -1,7 +1,9 @@
 package dev.highlander.controlplane.apiserver.http;
 
 import java.time.Duration;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpVersion;
@@ -23,8 +25,11 @@ final class HeaderTimeout implements Runnable {
 
     private final AbstractConnector connector;
     private final Duration limit;
-    // When each connection was first seen with incomplete headers, in nanoseconds. Used only by the timer thread.
-    private IdentityHashMap<EndPoint, Long> began = new IdentityHashMap<>();
+    // When each incomplete head was first seen, in nanoseconds. Used only by the timer thread.
+    private Map<Head, Long> began = new HashMap<>();
+
+    /** The headers of one request. Their offset tells them from those of the connection's next request. */
+    private record Head(EndPoint end, long offset) {}
 
     HeaderTimeout(AbstractConnector connector, Duration limit) {
         this.connector = connector;
@@ -51,35 +56,38 @@ final class HeaderTimeout implements Runnable {
     }
 
     private void sweep(long now) {
-        IdentityHashMap<EndPoint, Long> next = new IdentityHashMap<>();
+        Map<Head, Long> next = new HashMap<>();
         for (EndPoint end : connector.getConnectedEndPoints()) {
-            if (sendsHead(end)) {
-                long since = began.getOrDefault(end, now);
+            OptionalLong offset = incompleteHeadOffset(end);
+            if (offset.isPresent()) {
+                Head head = new Head(end, offset.getAsLong());
+                long since = began.getOrDefault(head, now);
                 if (now - since >= limit.toNanos()) {
                     LOG.info("event=slow-client-closed peer={} limitMs={}", end.getRemoteSocketAddress(),
                             limit.toMillis());
                     end.close(new TimeoutException("no request within " + limit));
                 } else {
-                    next.put(end, since);
+                    next.put(head, since);
                 }
             }
         }
         began = next;
     }
 
-    private static boolean sendsHead(EndPoint end) {
+    private static OptionalLong incompleteHeadOffset(EndPoint end) {
         Connection connection = end.getConnection();
         if (connection instanceof SslConnection secure) {
             connection = secure.getSslEndPoint().getConnection();
         }
         if (connection instanceof NegotiatingServerConnection) {
-            return true;
+            return OptionalLong.of(0);
         }
         if (connection instanceof ConnectionMetaData http && http.getHttpVersion() != HttpVersion.HTTP_2) {
             // The attribute is missing until the connection's first request.
-            return !(http.getAttribute(ConnectionState.KEY) instanceof ConnectionState state)
-                    || state.sendsHead(connection.getBytesIn());
+            return http.getAttribute(ConnectionState.KEY) instanceof ConnectionState state
+                    ? state.incompleteHeadOffset(connection.getBytesIn())
+                    : OptionalLong.of(0);
         }
-        return false;
+        return OptionalLong.empty();
     }
 }

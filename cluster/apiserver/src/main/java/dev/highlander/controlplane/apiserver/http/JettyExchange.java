@@ -315,6 +315,8 @@ final class JettyExchange implements Exchange {
             stream.close();
         }
         body.drain();
+        // The drained bytes must not pass for the beginning of the next request's headers.
+        state.leave(request.getConnectionMetaData().getConnection().getBytesIn());
         stopProbing();
         completion.succeeded();
     }
