@@ -1,7 +1,5 @@
 package dev.highlander.app.guard;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
@@ -10,7 +8,6 @@ import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.StorageOptions;
 import dev.highlander.app.internal.leases.StoreWarmUp;
 import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.app.lifecycle.Signals;
 import dev.highlander.guard.internal.lock.ChildGate;
 import dev.highlander.guard.internal.lock.GateProcess;
@@ -42,7 +39,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -157,14 +153,12 @@ public final class LockCommand implements Callable<Integer> {
 
     private HighlanderConfig config() {
         // First, so that --log-level wins.
-        if (quiet && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-            PlainLog.setLevel(root.getLoggerContext(), Level.ERROR);
+        if (quiet) {
+            LockLogging.errorsOnly();
         }
-        // Advice on the server's settings would be repeated on every command's stderr; `highlander doctor` gives it.
-        if (LoggerFactory.getLogger("dev.highlander.ownership.redis.ServerAdvice") instanceof Logger advice) {
-            advice.setLevel(Level.ERROR);
-        }
-        return options.load(file, storage.given()).config();
+        HighlanderConfig config = options.load(file, storage.given()).config();
+        LockLogging.hideStoreWarnings();
+        return config;
     }
 
     /** Reads neither the environment nor a file, which could name a real store. */

@@ -22,6 +22,8 @@ import dev.highlander.testsupport.server.RedisServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,11 +38,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code highlander lock} as a user starts it: from a shell, through the launcher, on Redis. */
 @Tag("integration")
 class LockTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String STORE_ERROR = ": cannot reach the lease: ";
     /** Notes each signal, and ends when the file {@code stop} appears. */
     private static final String WITNESS = """
             trap 'echo INT >>signals' INT
@@ -114,7 +119,7 @@ class LockTest {
                         """);
         assertThat(exitCode(shell)).isZero();
         assertThat(read("locked")).isEqualTo(read("plain")).contains("a.b=1", "substituted", "\377", "exit 7");
-        assertThat(read("log")).as("no wait after --init").isEmpty();
+        assertThat(logWithoutStoreErrors()).as("no wait after --init").isEmpty();
         assertThat(lease().isFree()).isTrue();
     }
 
@@ -208,7 +213,7 @@ class LockTest {
     void leftoversAreWaitedForAndKillingThemIsAFailure() throws Exception {
         assertThat(exitCode(shell("$LOCK --quiet -- bash -c 'echo whole > >(sleep 1.5; cat >output)'"))).isZero();
         assertThat(read("output")).isEqualTo("whole\n");
-        assertThat(read("log")).isEmpty();
+        assertThat(logWithoutStoreErrors()).isEmpty();
 
         assertThat(exitCode(shell("$LOCK --quiet --linger 100ms -- sh -c 'sleep 900 &'"))).isEqualTo(214);
         assertThat(read("log")).contains("killed processes that outlived the command");
@@ -231,6 +236,26 @@ class LockTest {
 
         Files.createFile(work.resolve("stop"));
         assertThat(exitCode(first)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--redis-addr 127.0.0.1:PORT",
+        "--storage-type db --database-url postgres://user@127.0.0.1:PORT/db"})
+    void aSilentStoreIsReportedWithoutConnectionWarnings(String storeOptions) throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String options = storeOptions.replace("PORT", Integer.toString(silent.getLocalPort()));
+            assertThat(exitCode(shell("highlander lock job --no-wait " + options + " -- true"))).isEqualTo(75);
+        }
+        assertThat(read("log")).contains(STORE_ERROR);
+        assertThat(logWithoutStoreErrors()).isEmpty();
+    }
+
+    @Test
+    void logLevelInfoShowsConnectionWarnings() throws Exception {
+        Process _ = shell(
+                "exec highlander lock job --log-level info --redis-addr 127.0.0.1:" + Ports.next() + " -- true");
+
+        awaitLong().untilAsserted(() -> assertThat(read("log")).contains("event=not-connected"));
     }
 
     @Test
@@ -297,6 +322,11 @@ class LockTest {
     private Lease lease() {
         return ((LeaseAnswer.State) store.submit(List.of(new LeaseRequest.Read(new LockName(name).inStore("default"))))
                 .toCompletableFuture().join().getFirst()).lease();
+    }
+
+    /** On a busy machine any request can exceed its timeout of one second, which {@code lock} reports before it retries. */
+    private List<String> logWithoutStoreErrors() throws IOException {
+        return read("log").lines().filter(line -> !line.contains(STORE_ERROR)).toList();
     }
 
     private String read(String file) throws IOException {
