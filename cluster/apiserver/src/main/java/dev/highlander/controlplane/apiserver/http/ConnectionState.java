@@ -58,7 +58,7 @@ final class ConnectionState {
      * Where the headers that the client is partway through begin, given the connection's total received bytes. Empty if
      * it is sending none.
      */
-    OptionalLong incompleteHeadOffset(long bytes) {
+    OptionalLong incompleteHeadersOffset(long bytes) {
         long taken = bytesTaken;
         return !busy && bytes > taken ? OptionalLong.of(taken) : OptionalLong.empty();
     }

@@ -25,11 +25,11 @@ final class HeaderTimeout implements Runnable {
 
     private final AbstractConnector connector;
     private final Duration limit;
-    // When each incomplete head was first seen, in nanoseconds. Used only by the timer thread.
-    private Map<Head, Long> began = new HashMap<>();
+    // When each request's incomplete headers were first seen, in nanoseconds. Used only by the timer thread.
+    private Map<Headers, Long> began = new HashMap<>();
 
     /** The headers of one request. Their offset tells them from those of the connection's next request. */
-    private record Head(EndPoint end, long offset) {}
+    private record Headers(EndPoint end, long offset) {}
 
     HeaderTimeout(AbstractConnector connector, Duration limit) {
         this.connector = connector;
@@ -55,26 +55,27 @@ final class HeaderTimeout implements Runnable {
         }
     }
 
-    private void sweep(long now) {
-        Map<Head, Long> next = new HashMap<>();
+    /** Closes the connections whose timeout has passed at this time, in nanoseconds. */
+    void sweep(long now) {
+        Map<Headers, Long> next = new HashMap<>();
         for (EndPoint end : connector.getConnectedEndPoints()) {
-            OptionalLong offset = incompleteHeadOffset(end);
+            OptionalLong offset = incompleteHeadersOffset(end);
             if (offset.isPresent()) {
-                Head head = new Head(end, offset.getAsLong());
-                long since = began.getOrDefault(head, now);
+                Headers headers = new Headers(end, offset.getAsLong());
+                long since = began.getOrDefault(headers, now);
                 if (now - since >= limit.toNanos()) {
                     LOG.info("event=slow-client-closed peer={} limitMs={}", end.getRemoteSocketAddress(),
                             limit.toMillis());
                     end.close(new TimeoutException("no request within " + limit));
                 } else {
-                    next.put(head, since);
+                    next.put(headers, since);
                 }
             }
         }
         began = next;
     }
 
-    private static OptionalLong incompleteHeadOffset(EndPoint end) {
+    private static OptionalLong incompleteHeadersOffset(EndPoint end) {
         Connection connection = end.getConnection();
         if (connection instanceof SslConnection secure) {
             connection = secure.getSslEndPoint().getConnection();
@@ -85,7 +86,7 @@ final class HeaderTimeout implements Runnable {
         if (connection instanceof ConnectionMetaData http && http.getHttpVersion() != HttpVersion.HTTP_2) {
             // The attribute is missing until the connection's first request.
             return http.getAttribute(ConnectionState.KEY) instanceof ConnectionState state
-                    ? state.incompleteHeadOffset(connection.getBytesIn())
+                    ? state.incompleteHeadersOffset(connection.getBytesIn())
                     : OptionalLong.of(0);
         }
         return OptionalLong.empty();

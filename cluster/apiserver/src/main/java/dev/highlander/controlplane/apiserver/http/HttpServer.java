@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -146,6 +145,11 @@ public final class HttpServer implements AutoCloseable {
         return port;
     }
 
+    /** The connector, for tests that inspect its connections. */
+    Listener listener() {
+        return listener;
+    }
+
     /** How many exchanges are in progress. */
     public int inProgress() {
         return inProgress.size();
@@ -182,16 +186,11 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private void exchange(JettyExchange exchange, ConnectionState state, Connection connection) {
+    private void exchange(JettyExchange exchange, ConnectionState state) {
         state.enter();
         inProgress.add(exchange);
         try {
-            try {
-                answer(exchange);
-            } finally {
-                // Do this before completing the exchange, after which the connection may start its next request.
-                state.leave(connection.getBytesIn());
-            }
+            answer(exchange);
             exchange.finish();
         } catch (IOException e) {
             LOG.debug("event=exchange-broken-off method={} path={}", exchange.method(), exchange.rawPath(), e);
@@ -224,9 +223,9 @@ public final class HttpServer implements AutoCloseable {
             // connection's first request on one of the few platform threads.
             if (exchange.wantsUpgrade() || !Thread.currentThread().isVirtual()) {
                 Thread.ofVirtual().name("http-detached-", detached.incrementAndGet())
-                        .start(() -> exchange(exchange, state, connection.getConnection()));
+                        .start(() -> exchange(exchange, state));
             } else {
-                exchange(exchange, state, connection.getConnection());
+                exchange(exchange, state);
             }
             return true;
         }

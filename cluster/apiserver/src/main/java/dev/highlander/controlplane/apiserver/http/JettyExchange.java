@@ -315,7 +315,8 @@ final class JettyExchange implements Exchange {
             stream.close();
         }
         body.drain();
-        // The drained bytes must not pass for the beginning of the next request's headers.
+        // After the drain, whose bytes must not count as the next request's headers. Before the completion, which
+        // lets that request begin.
         state.leave(request.getConnectionMetaData().getConnection().getBytesIn());
         stopProbing();
         completion.succeeded();

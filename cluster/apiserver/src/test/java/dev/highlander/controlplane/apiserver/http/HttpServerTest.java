@@ -293,38 +293,6 @@ class HttpServerTest {
         }
     }
 
-    @Test
-    void theHeaderTimeoutStartsAgainWithEachRequest() throws Exception {
-        restart(LIMITS.withHeadTime(SHORT_TIMEOUT));
-        try (RawClient client = new RawClient(server.port())) {
-            // Nearly every sweep finds incomplete headers, but each time those of another request. They come in
-            // three parts, because the first may arrive while the previous exchange is still ending.
-            for (int i = 0; i < 20; i++) {
-                client.send("GET /" + i + " HTTP/1.1\r\n");
-                Thread.sleep(SHORT_TIMEOUT.dividedBy(100));
-                client.send("Host: a\r\n");
-                Thread.sleep(SHORT_TIMEOUT.dividedBy(10));
-                assertThat(client.send("\r\n").until("GET /" + i + " ? ")).startsWith("HTTP/1.1 200");
-            }
-        }
-    }
-
-    @Test
-    void aBodyThatArrivesAfterItsResponseDoesNotStartTheHeaderTimeout() throws Exception {
-        restart(LIMITS.withHeadTime(SHORT_TIMEOUT));
-        try (RawClient client = new RawClient(server.port())) {
-            client.send("POST /unread HTTP/1.1\r\nHost: a\r\nContent-Length: 3\r\n\r\n").until("POST /unread ? ");
-            client.send("abc");
-            // A silent connection that is opened later is closed by the same sweep, or by a later one.
-            await().until(() -> server.inProgress() == 0);
-            try (RawClient silent = new RawClient(server.port())) {
-                assertThat(silent.untilClosed()).isEmpty();
-            }
-
-            assertThat(client.send(get("/again")).untilClosed()).endsWith("GET /again ? ");
-        }
-    }
-
     private static boolean accepts(RawClient client, String drop) {
         try {
             client.send(drop);
