@@ -67,7 +67,7 @@ public final class BareServer implements AutoCloseable {
      *
      * @param directory holds the journal, the certificates and {@code kubeconfig}; created if necessary
      * @param port 0 for any free port
-     * @param clock provides creation timestamps
+     * @param clock provides creation timestamps, and the time at which the certificates are issued
      * @throws IOException if the directory or the port cannot be used
      */
     public static BareServer start(Path directory, int port, InstantSource clock) throws IOException {

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BareServerTest {
     private static final String MAPS = "/api/v1/namespaces/ns/configmaps";
+
+    /** No fixed date: the server issues its certificate at this time, and TLS checks it against the system clock. */
+    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
     @TempDir
     Path folder;
@@ -36,7 +40,7 @@ class BareServerTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = BareServer.start(folder, 0, InstantSource.fixed(Instant.parse("2026-01-02T03:04:05Z")));
+        server = BareServer.start(folder, 0, InstantSource.fixed(now));
         endpoint = KubeconfigFile.read(server.kubeconfig(), null);
         connection = Connection.open(endpoint);
     }
@@ -69,7 +73,7 @@ class BareServerTest {
         Answer created = ask("POST", MAPS, map("a", "1"));
         assertThat(created.status()).isEqualTo(201);
         assertThat(created.body()).contains("\"resourceVersion\":\"1\"",
-                "\"creationTimestamp\":\"2026-01-02T03:04:05Z\"",
+                "\"creationTimestamp\":\"" + now + "\"",
                 "\"uid\":\"");
         assertThat(ask("GET", MAPS + "/a")).isEqualTo(new Answer(200, created.body()));
         assertThat(ask("POST", MAPS, map("a", "1")).status()).isEqualTo(409);
