@@ -54,8 +54,9 @@ abstract class GateContract {
     @Test
     void theProgramSeesWhatItsUnguardedTwinSeesAndItsEpoch() throws Exception {
         String report = "read -r word; { echo $word; grep -E '^Sig(Blk|Ign)' /proc/self/status; ls /proc/self/fd; cat <&7; ulimit -n; umask; env | sort; } >$0; exit 7";
+        Files.writeString(rig.folder.resolve("seven"), "seven\n");
         List<String> caller = List.of("sh", "-c",
-                "echo seven >seven; trap '' USR1; ulimit -Sn 200; umask 27; exec env 'odd.name=a b' \"$@\" 7<seven",
+                "trap '' USR1; ulimit -Sn 200; umask 27; exec env 'odd.name=a b' \"$@\" 7<seven",
                 "sh");
         Process plain = rig.start(words(caller, List.of("sh", "-c", report, "plain")));
         Process guarded = rig.start(words(caller, rig.container(report), List.of("guarded")));
@@ -66,9 +67,9 @@ abstract class GateContract {
         rig.grant(42, HOUR);
 
         assertThat(List.of(plain.waitFor(), guarded.waitFor())).containsOnly(7);
-        assertThat(rig.read("guarded")).contains("HIGHLANDER_EPOCH=42\n");
-        assertThat(rig.read("guarded").replace("HIGHLANDER_EPOCH=42\n", "")).startsWith("hello\n")
-                .isEqualTo(rig.read("plain"));
+        assertThat(rig.read("guarded")).startsWith("hello\n").contains("\nseven\n", "HIGHLANDER_EPOCH=42\n");
+        // A failure prints only the lines that differ, not the whole environment twice.
+        assertThat(rig.folder.resolve("plain")).hasContent(rig.read("guarded").replace("HIGHLANDER_EPOCH=42\n", ""));
         assertThat(rig.status(State.DONE).flags()).containsExactly(Flag.FAILED);
     }
 
