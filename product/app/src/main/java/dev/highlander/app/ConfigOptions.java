@@ -1,7 +1,6 @@
 package dev.highlander.app;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import dev.highlander.app.lifecycle.JsonLines;
 import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.resources.config.LoadedConfig;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** The options of every command that reads a configuration. They override the environment and the file. */
@@ -96,8 +94,8 @@ public final class ConfigOptions {
         Map<String, String> flags = new LinkedHashMap<>(more);
         flags.putAll(given());
         LoadedConfig loaded = Configuration.load(file, flags);
-        if (logLevel != null && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-            PlainLog.setLevel(root.getLoggerContext(), Level.valueOf(logLevel));
+        if (logLevel != null) {
+            PlainLog.setLevel(Level.valueOf(logLevel));
         }
         if (loaded.config().logging().format() == LogFormat.json) {
             JsonLines.begin();

@@ -20,9 +20,7 @@ final class LockLogging {
     private LockLogging() {}
 
     static void errorsOnly() {
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            PlainLog.setLevel(context, Level.ERROR);
-        }
+        PlainLog.setLevel(Level.ERROR);
     }
 
     /**

@@ -12,6 +12,7 @@ import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.highlander.app.internal.log.BriefExceptions;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures Logback to write to standard error, apart from a command's output. {@code HIGHLANDER_LOG_LEVEL} sets the
@@ -66,6 +67,13 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
         setLevel(context, level("HIGHLANDER_LOG_LEVEL", Level.WARN));
         root.addAppender(errors);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Sets the level of this process's log. Does nothing if SLF4J is not bound to Logback. */
+    public static void setLevel(Level level) {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            setLevel(context, level);
+        }
     }
 
     /** Sets the log's level. Only Highlander's own loggers go below INFO: drivers log every packet there. */
