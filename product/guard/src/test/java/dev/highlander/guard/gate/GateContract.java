@@ -67,9 +67,10 @@ abstract class GateContract {
         rig.grant(42, HOUR);
 
         assertThat(List.of(plain.waitFor(), guarded.waitFor())).containsOnly(7);
-        assertThat(rig.read("guarded")).startsWith("hello\n").contains("\nseven\n", "HIGHLANDER_EPOCH=42\n");
+        String guardedReport = Files.readString(rig.folder.resolve("guarded"));
+        assertThat(guardedReport).startsWith("hello\n").contains("\nseven\n", "HIGHLANDER_EPOCH=42\n");
         // A failure prints only the lines that differ, not the whole environment twice.
-        assertThat(rig.folder.resolve("plain")).hasContent(rig.read("guarded").replace("HIGHLANDER_EPOCH=42\n", ""));
+        assertThat(rig.folder.resolve("plain")).hasContent(guardedReport.replace("HIGHLANDER_EPOCH=42\n", ""));
         assertThat(rig.status(State.DONE).flags()).containsExactly(Flag.FAILED);
     }
 
