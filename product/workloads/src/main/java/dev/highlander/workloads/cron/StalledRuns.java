@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.Fault;
@@ -44,7 +45,8 @@ final class StalledRuns {
         }
         Duration lasted = Duration.between(run.startedAt(), state.now());
         boolean twoTimesPassed = haveTwoTimesPassed(state, run);
-        if (!twoTimesPassed && lasted.compareTo(LONG_RUN) < 0) {
+        // A dispatcher of every minute has a long run for each nightly task, which holds up no other.
+        if (lasted.compareTo(LONG_RUN) < 0 && (!twoTimesPassed || hasLaterSuccess(state, run))) {
             return null;
         }
         Duration longest = longestSuccess.get().orElse(null);
@@ -88,6 +90,11 @@ final class StalledRuns {
             }
         }
         return "the pod of a deleted run";
+    }
+
+    private static boolean hasLaterSuccess(CronState state, Run run) {
+        RunHistory.LastRun last = state.history().lastRun();
+        return last.error().isEmpty() && Timestamps.orEpoch(last.time()).isAfter(run.startedAt());
     }
 
     private static boolean hasDeadline(Run run) {

@@ -32,6 +32,19 @@ class StalledRunsTest {
     }
 
     @Test
+    void aLongRunHasAnHourWhileOtherRunsSucceed() {
+        CronModel model = running("schedule: '* * * * *', concurrencyPolicy: Allow");
+        model.passMinutes(1);
+        model.end(model.jobs.getLast(), "Complete", "");
+        model.settle();
+
+        model.now = model.now.plus(Duration.ofMinutes(58));
+        assertThat(overdue(model, Duration.ofSeconds(1))).isEmpty();
+        model.now = model.now.plusSeconds(60);
+        assertThat(overdue(model, Duration.ofSeconds(1))).isPresent();
+    }
+
+    @Test
     void aRunWithADeadlineIsNeverOverdue() {
         CronModel model = running("schedule: '* * * * *', activeDeadlineSeconds: 9000");
         model.passMinutes(70);

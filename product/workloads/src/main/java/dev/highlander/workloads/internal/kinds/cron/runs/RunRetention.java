@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.apply.LogExcerpt;
 import dev.highlander.workloads.report.Timestamps;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,6 +26,10 @@ final class RunRetention {
     static final int MAX_RUNS = 100;
 
     private static final int FAILURES = 5;
+    /** Enough to remember a monthly task. */
+    private static final int WEEKS = 6;
+    /** A shorter run is never reported as stuck. */
+    private static final Duration LONG_SUCCESS = Duration.ofSeconds(30);
     /** Leaves room for the object's metadata within 128 KiB. */
     private static final int MAX_BYTES = 124 * 1024;
     private static final int MAX_OUTPUT_BYTES = 9 * 1024;
@@ -53,7 +58,7 @@ final class RunRetention {
     /** The last runs, and any older one whose outcome or output an investigation needs. */
     static List<RecordedRun> retain(List<RecordedRun> all) {
         List<RecordedRun> notable = notable(all);
-        Set<String> withOutput = withOutput(all, notable);
+        Set<String> withOutput = withOutput(all, latestResults(all));
         List<RecordedRun> kept = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             RecordedRun run = map(all.get(i),
@@ -93,8 +98,34 @@ final class RunRetention {
         return run.withAttempts(run.attempts().stream().map(change).toList());
     }
 
-    /** The last success and the last failed runs, however many others follow them. */
+    /** The runs that stay, however many others follow them. */
     private static List<RecordedRun> notable(List<RecordedRun> runs) {
+        return Stream.concat(latestResults(runs).stream(), longestSuccesses(runs).stream()).toList();
+    }
+
+    /** The longest success of each recent week, which tells a usual long run from an overdue one. */
+    private static Collection<RecordedRun> longestSuccesses(List<RecordedRun> runs) {
+        Map<Long, RecordedRun> byWeek = new HashMap<>();
+        for (RecordedRun run : runs) {
+            if (run.result() == RunResult.Succeeded && duration(run).compareTo(LONG_SUCCESS) >= 0
+                    && week(runs.getLast()) - week(run) < WEEKS) {
+                byWeek.merge(week(run), run,
+                        (older, newer) -> duration(older).compareTo(duration(newer)) > 0 ? older : newer);
+            }
+        }
+        return byWeek.values();
+    }
+
+    private static Duration duration(RecordedRun run) {
+        return Duration.between(Timestamps.orEpoch(run.startedAt()), Timestamps.orEpoch(run.finishedAt()));
+    }
+
+    private static long week(RecordedRun run) {
+        return Timestamps.orEpoch(run.startedAt()).getEpochSecond() / Duration.ofDays(7).toSeconds();
+    }
+
+    /** The last success and the last failed runs. */
+    private static List<RecordedRun> latestResults(List<RecordedRun> runs) {
         List<RecordedRun> notable = new ArrayList<>(last(FAILURES, runs, run -> run.result().isFailure()));
         notable.addAll(last(1, runs, run -> run.result() == RunResult.Succeeded));
         return notable;

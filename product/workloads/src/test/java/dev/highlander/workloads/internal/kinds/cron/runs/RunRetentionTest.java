@@ -6,11 +6,13 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +68,16 @@ class RunRetentionTest {
         assertThat(RunRetention.merge(stored, List.of(run(1, RunResult.Failed, "code 1", "unavailable"))))
                 .isEqualTo(stored);
         assertThat(RunRetention.merge(stored, List.of(run(1, RunResult.Running, "", "")))).isEqualTo(stored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,true", "32,true", "50,false"})
+    void aLongSuccessIsRememberedForAMonth(int daysLater, boolean kept) {
+        List<RecordedRun> all = new ArrayList<>();
+        all.add(run(0, RunResult.Succeeded, "", "").with(RunResult.Succeeded, "", "1970-01-01T00:01:30Z"));
+        IntStream.range(0, 120).forEach(i -> all.add(run(daysLater * 86_400 + i, RunResult.Succeeded, "", "")));
+
+        assertThat(RunRetention.trim(all).getFirst().name().equals(all.getFirst().name())).isEqualTo(kept);
     }
 
     private static RecordedRun run(int number, RunResult result, String message, String output) {
