@@ -11,7 +11,9 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.net.Socket;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Option;
 /** The options for a console's address and credentials. Environment variables supply their defaults. */
 final class ConsoleTarget {
     private static final String PORT = "HIGHLANDER_PORT";
+    private static final int PROBE_MILLIS = 10_000;
     /** Set in a controller's pod, so that commands need no options there. */
     static final String OWN_TOKENS = "HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE";
     static final String OWN_TLS = "HIGHLANDER_CONSOLE_TLS_DIR";
@@ -120,7 +123,7 @@ final class ConsoleTarget {
                 return new ConsoleClient(resolved);
             }
             if (!KubectlPlugin.isActive()) {
-                if (environment.getOrDefault("KUBECONFIG", "").isEmpty() || isListening(resolved.base())) {
+                if (environment.getOrDefault("KUBECONFIG", "").isEmpty() || mayBeConsole(resolved.base())) {
                     return new ConsoleClient(resolved);
                 }
                 err.println("highlander: no controller has its console at " + resolved.base()
@@ -200,11 +203,27 @@ final class ConsoleTarget {
         }
     }
 
-    private static boolean isListening(URI console) {
-        try (Socket _ = new Socket(console.getHost(), console.getPort())) {
-            return true;
-        } catch (IOException _) {
-            return false;
+    /** False if nothing listens there, or another web server responds. A console that is slow or expects TLS must not divert a command to a cluster. */
+    static boolean mayBeConsole(URI base) {
+        try {
+            HttpURLConnection probe = (HttpURLConnection) base.resolve("api/session").toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            probe.setInstanceFollowRedirects(false);
+            probe.setConnectTimeout(PROBE_MILLIS);
+            probe.setReadTimeout(PROBE_MILLIS);
+            try {
+                return switch (probe.getResponseCode()) {
+                    case -1 -> true; // not HTTP
+                    case 200 -> new String(probe.getInputStream().readNBytes(200), StandardCharsets.UTF_8)
+                            .contains("\"guarded\"");
+                    case 401 -> "Bearer realm=\"highlander\"".equals(probe.getHeaderField("WWW-Authenticate"));
+                    default -> false;
+                };
+            } finally {
+                probe.disconnect();
+            }
+        } catch (IOException e) {
+            return !(e instanceof ConnectException);
         }
     }
 

@@ -235,6 +235,12 @@ public abstract class OrderCommand extends ConsoleCommand {
                 if (parts.length < 2 || !Format.VARIABLE.accepts(parts[0])) {
                     throw new UserError("--set is `" + assignment + "`; expected NAME=VALUE, such as REGION=eu");
                 }
+                // Java replaces the bytes of an argument that the locale cannot decode.
+                if (assignment.contains("\uFFFD")) {
+                    throw new UserError("--set " + parts[0]
+                            + " has characters that are invalid in this locale's encoding, "
+                            + System.getProperty("native.encoding") + "; write it in UTF-8, and set LC_ALL=C.UTF-8");
+                }
                 if (query.put("set." + parts[0], parts[1]) != null) {
                     throw new UserError("--set has " + parts[0] + " twice; give each parameter once");
                 }

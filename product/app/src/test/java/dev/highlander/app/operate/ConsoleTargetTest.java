@@ -1,12 +1,16 @@
 package dev.highlander.app.operate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.internal.server.RunningUp;
 import java.io.Closeable;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,5 +87,24 @@ class ConsoleTargetTest {
         }
         assertThat(ConsoleTarget.withUnit(resolve("--port 9"), true, directories).token()).isEmpty();
         assertThat(new DataDirectories(own.resolve("none"), unit).preferred()).isEqualTo(unit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"404,missing,false", "200,<html>,false", "401,login,false", "302,moved,false",
+        "200,{\"guarded\":false},true"})
+    void anotherWebServerIsNoConsole(int status, String body, boolean console) throws Exception {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",
+                exchange -> {
+                    exchange.sendResponseHeaders(status, 0);
+                    exchange.getResponseBody().write(body.getBytes(UTF_8));
+                    exchange.close();
+                });
+        server.start();
+        try {
+            assertThat(ConsoleTarget.mayBeConsole(resolve("--port " + server.getAddress().getPort()).base()))
+                    .isEqualTo(console);
+        } finally {
+            server.stop(0);
+        }
     }
 }
