@@ -34,7 +34,7 @@ public record NotificationConfig(
             @Field(doc = "The SMTP server's name or address.", presence = Field.Presence.REQUIRED) String host,
             @Field(doc = "Its port; by default 587 for starttls, 465 for tls and 25 for none.", min = 1, max = 65_535) Optional<Integer> port,
             @Field(doc = "How the connection is encrypted.", byDefault = "starttls") Encryption encryption,
-            @Field(doc = "The CA certificates to trust instead of the JVM's.", format = Format.ABSOLUTE_PATH) Optional<String> caFile,
+            @Field(doc = "The CA certificates to trust instead of the machine's and Java's.", format = Format.ABSOLUTE_PATH) Optional<String> caFile,
             @Field(doc = "The name for the login.", format = Format.FILLED) Optional<String> username,
             @Field(doc = "The file that holds the login's password.", format = Format.ABSOLUTE_PATH) Optional<String> passwordFile,
             @Field(doc = "The sender's address.", presence = Field.Presence.REQUIRED) String from,

@@ -6,6 +6,7 @@ import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.NotificationConfig;
+import dev.highlander.workloads.internal.pipeline.notify.DatabaseNotifier;
 import dev.highlander.workloads.internal.pipeline.notify.Notifier;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -19,7 +20,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,8 @@ public final class Notifications implements AutoCloseable {
     private final InstantSource clock;
     private final Closing closing = new Closing();
     private volatile boolean hasReceivers;
+    private volatile String server = "";
+    private volatile Supplier<Optional<String>> databaseError = Optional::empty;
     // Guarded by this.
     private @Nullable Sender sender;
 
@@ -56,20 +61,35 @@ public final class Notifications implements AutoCloseable {
         settings.receivers().forEach(receiver -> Sender.check(receiver, System.getenv())
                 .ifPresent(error -> LOG.warn("receiver is not usable receiver={} error=\"{}\"", receiver.name(),
                         error)));
-        if (!settings.receivers().isEmpty()) {
-            if (sender == null) {
-                sender = start();
-            }
+        if (sender == null && !settings.receivers().isEmpty()) {
+            sender = start();
+        }
+        if (sender != null) {
             sender.configure(settings);
         }
         hasReceivers = !settings.receivers().isEmpty();
     }
 
+    /** Sets the name by which messages call this server. */
+    public void nameServer(String name) {
+        server = name;
+    }
+
+    /** Reports outages of a shared store, also on a standby. The supplier must not block. */
+    public void watchDatabase(Supplier<Optional<String>> error) {
+        databaseError = error;
+    }
+
     private Sender start() {
         NotificationMetrics metrics = new NotificationMetrics(registry, clock);
-        Sender started = closing.add("sender", sender(config, consoleUrl));
+        Sender started = closing.add("sender", sender(config, consoleUrl, () -> server));
         closing.add("timer", Periodic.start("notifications", Duration.ofSeconds(1), time,
                 () -> metrics.update(hasReceivers ? sendDue.apply(started) : Notifier.Status.STANDBY)));
+        // On a timer of its own, because the leader's may be waiting for that database.
+        DatabaseNotifier database = new DatabaseNotifier(request -> Thread.ofVirtual().name("notify").start(request),
+                clock);
+        closing.add("database-timer", Periodic.start("database-notifications", Duration.ofSeconds(1), time,
+                () -> database.tick(started, databaseError.get())));
         return started;
     }
 
@@ -78,8 +98,8 @@ public final class Notifications implements AutoCloseable {
         closing.close();
     }
 
-    static Sender sender(HighlanderConfig config, String consoleUrl) {
-        return new Sender(config, consoleUrl, System.getenv(), new EnvironmentProxy(), TIMEOUT);
+    static Sender sender(HighlanderConfig config, String consoleUrl, Supplier<String> server) {
+        return new Sender(config, consoleUrl, server, System.getenv(), new EnvironmentProxy(), TIMEOUT);
     }
 
     private static final class EnvironmentProxy extends ProxySelector {

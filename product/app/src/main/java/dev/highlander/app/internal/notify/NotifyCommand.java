@@ -61,7 +61,8 @@ public final class NotifyCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         boolean failed = false;
-        try (Sender sender = Notifications.sender(config, ConsoleEntrance.url(config.console(), config.port()))) {
+        try (Sender sender = Notifications.sender(config, ConsoleEntrance.url(config.console(), config.port()),
+                Configuration::hostName)) {
             for (Receiver receiver : chosen) {
                 Optional<String> error = sender.test(receiver, InstantSource.system().instant());
                 out.println(receiver.name() + ": " + error.map("failed: "::concat).orElse("sent"));

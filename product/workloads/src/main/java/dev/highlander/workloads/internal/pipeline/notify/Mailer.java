@@ -19,18 +19,17 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
 import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
 import org.eclipse.angus.mail.util.MailConnectException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a message by SMTP, as plain text. Causes and output go only into the body. No error quotes the password, or the server's reply to a login. */
-record Mailer(Mail mail) {
+record Mailer(Mail mail, Map<String, String> environment) {
     private static final int MAX_BODY = 64 * 1024;
     private static final int MAX_REPLY = 200;
 
@@ -40,16 +39,21 @@ record Mailer(Mail mail) {
         var _ = socketFactory();
     }
 
-    /** The timeout is for connecting, and for each reply. */
-    Delivery send(Message message, Duration timeout) throws IOException {
-        Session session = Session.getInstance(properties(timeout));
+    Delivery send(Message message, Duration connectTimeout, Duration replyTimeout) throws IOException {
+        Session session = Session.getInstance(properties(connectTimeout, replyTimeout));
+        boolean accepted = false;
         try (Transport transport = session.getTransport("smtp")) {
             MimeMessage mime = compose(session, message);
             transport.connect(mail.host(), port(), mail.username().orElse(null), password());
             transport.sendMessage(mime, mime.getAllRecipients());
+            accepted = true;
             return Delivery.SUCCESS;
         } catch (MessagingException e) {
-            return new Delivery(isFinal(e) ? Delivery.Status.REJECTED : Delivery.Status.RETRY, describe(e, timeout), 0);
+            if (accepted) {
+                return Delivery.SUCCESS; // only QUIT has failed, and a retry would send a copy
+            }
+            return new Delivery(isFinal(e) ? Delivery.Status.REJECTED : Delivery.Status.RETRY,
+                    describe(e, replyTimeout), 0);
         }
     }
 
@@ -61,7 +65,7 @@ record Mailer(Mail mail) {
         });
     }
 
-    private Properties properties(Duration timeout) throws IOException {
+    private Properties properties(Duration connectTimeout, Duration replyTimeout) throws IOException {
         Properties properties = new Properties();
         properties.put("mail.from", mail.from());
         properties.put("mail.smtp.starttls.enable", mail.encryption() == Encryption.starttls);
@@ -74,24 +78,22 @@ record Mailer(Mail mail) {
         properties.put("mail.smtp.auth.mechanisms", "PLAIN LOGIN");
         properties.put("mail.smtp.sendpartial", true);
         properties.put("mail.smtp.quitwait", false);
-        for (String name : List.of("connectiontimeout", "timeout", "writetimeout")) {
-            properties.put("mail.smtp." + name, Long.toString(timeout.toMillis()));
-        }
+        properties.put("mail.smtp.connectiontimeout", Long.toString(connectTimeout.toMillis()));
+        properties.put("mail.smtp.timeout", Long.toString(replyTimeout.toMillis()));
+        properties.put("mail.smtp.writetimeout", Long.toString(replyTimeout.toMillis()));
         return properties;
     }
 
     private SSLSocketFactory socketFactory() throws IOException {
         if (mail.caFile().isEmpty()) {
-            return (SSLSocketFactory) SSLSocketFactory.getDefault();
+            return MachineTrust.context(environment).getSocketFactory();
         }
         Path file = Path.of(mail.caFile().get());
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new IOException("the caFile " + file + " is missing or unreadable");
         }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[]{PemCertificates.trusting(PemCertificates.read(file))}, null);
-            return context.getSocketFactory();
+            return MachineTrust.trusting(PemCertificates.read(file)).getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException("the caFile " + file + " cannot be used: " + e.getMessage(), e);
         }

@@ -7,10 +7,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The content of one request: a notice, or a summary of several. {@code consoleUrl} has no slash at its end. Pure. */
-record Message(String cluster, String tenant, String consoleUrl, List<Notice> notices) {
+/**
+ * The content of one request: a notice, or a summary of several. Pure.
+ *
+ * @param server the sender's name; empty outside {@code up}
+ * @param consoleUrl without a slash at its end; empty if a reader could not reach the console, and then the links are empty too
+ */
+record Message(String cluster, String tenant, String server, String consoleUrl, List<Notice> notices) {
     /** Of a longer summary, only the first notices have their cause. */
     private static final int DETAILED = 5;
+    private static final int NAMES_IN_TITLE = 3;
     private static final int ROOM_FOR_COUNT = 20;
 
     String id() {
@@ -27,22 +33,47 @@ record Message(String cluster, String tenant, String consoleUrl, List<Notice> no
         String source = Stream.of("Highlander", cluster, tenant).filter(name -> !name.equals("default"))
                 .collect(Collectors.joining(" ", "[", "] "));
         if (notices.size() == 1) {
-            return source + notices.getFirst().title();
+            return source + notices.getFirst().title() + where();
         }
-        return source
-                + notices.stream().collect(Collectors.groupingBy(Notice::type, TreeMap::new, Collectors.counting()))
-                        .entrySet().stream().map(count -> count.getValue() + " " + count.getKey().label)
-                        .collect(Collectors.joining(", "));
+        String counts = notices.stream()
+                .collect(Collectors.groupingBy(Notice::type, TreeMap::new, Collectors.counting()))
+                .entrySet().stream().map(count -> count.getValue() + " " + count.getKey().label)
+                .collect(Collectors.joining(", "));
+        String names = firstNames(notices.stream().map(Notice::name));
+        return source + counts + (names.isEmpty() ? "" : ": " + names) + where();
+    }
+
+    /** The servers of the programs if all are known, and otherwise the sender. */
+    private String where() {
+        if (server.isEmpty()) {
+            return "";
+        }
+        if (notices.stream().anyMatch(notice -> notice.server().isEmpty())) {
+            return " (from " + server + ")";
+        }
+        return " on " + firstNames(notices.stream().map(Notice::server));
+    }
+
+    private static String firstNames(Stream<String> names) {
+        List<String> all = names.filter(name -> !name.isEmpty()).distinct().toList();
+        if (all.size() <= NAMES_IN_TITLE) {
+            return String.join(", ", all);
+        }
+        return String.join(", ", all.subList(0, NAMES_IN_TITLE)) + " and " + (all.size() - NAMES_IN_TITLE) + " more";
     }
 
     String link() {
         return notices.stream().map(Notice::workload).distinct().count() == 1
                 ? link(notices.getFirst())
-                : consoleUrl + "/";
+                : url("/");
     }
 
     String link(Notice notice) {
-        return consoleUrl + (notice.workload().isEmpty() ? "/" : "/workloads/" + notice.workload());
+        return url(notice.workload().isEmpty() ? "/" : "/workloads/" + notice.workload());
+    }
+
+    private String url(String path) {
+        return consoleUrl.isEmpty() ? "" : consoleUrl + path;
     }
 
     /** The title and as many notices as fit into {@code limit} bytes after escaping. */
@@ -67,7 +98,7 @@ record Message(String cluster, String tenant, String consoleUrl, List<Notice> no
     }
 
     String footer() {
-        return "\n" + link() + " id " + id();
+        return "\n" + (link() + " id " + id()).strip();
     }
 
     private String details(Notice notice, int limit, UnaryOperator<String> escape) {

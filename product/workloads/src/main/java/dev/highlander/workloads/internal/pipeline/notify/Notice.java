@@ -2,6 +2,8 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.HexFormat;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -12,8 +14,10 @@ import java.util.regex.Pattern;
  *
  * @param workload {@code KIND/NAMESPACE/NAME}, as in the console's paths; empty in a test and for a {@link ServerProblem}
  * @param id the same for every leader that derives it from the same run, missed time or failover
+ * @param server where the program ran; empty if that is unknown
  */
-record Notice(String id, NoticeType type, String workload, long time, String cause, String output) {
+record Notice(String id, NoticeType type, String workload, long time, String cause, String output,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) String server) {
     private static final int MAX_CAUSE = 400;
     private static final int MAX_OUTPUT = 1000;
     /** Where a cause goes on with output: that of a probe or a hook, or a termination message that version 0.6.0 has stored. */
@@ -34,7 +38,7 @@ record Notice(String id, NoticeType type, String workload, long time, String cau
         }
         return new Notice(digest(type + workload + time + cause), type, workload, time,
                 PlainText.head(PlainText.clean(bareCause).replace('\n', ' '), MAX_CAUSE),
-                PlainText.headAndTail(PlainText.clean(output), MAX_OUTPUT));
+                PlainText.headAndTail(PlainText.clean(output), MAX_OUTPUT), "");
     }
 
     static String digest(String text) {
@@ -43,11 +47,20 @@ record Notice(String id, NoticeType type, String workload, long time, String cau
 
     /** Keeps the id, since another leader may not know the remark. */
     Notice withRemark(String remark) {
-        return new Notice(id, type, workload, time, cause + "; " + remark, output);
+        return new Notice(id, type, workload, time, cause + "; " + remark, output, server);
     }
 
     Notice withoutOutput() {
-        return new Notice(id, type, workload, time, cause, "");
+        return new Notice(id, type, workload, time, cause, "", server);
+    }
+
+    Notice on(String node) {
+        return new Notice(id, type, workload, time, cause, output, node);
+    }
+
+    /** The workload's bare name. */
+    String name() {
+        return workload.substring(workload.lastIndexOf('/') + 1);
     }
 
     /** Such as {@code cronjob default/backup: failed}. */

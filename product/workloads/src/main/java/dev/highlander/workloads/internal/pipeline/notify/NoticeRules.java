@@ -68,10 +68,10 @@ final class NoticeRules {
                 Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE);
         NoticeRules rules = new NoticeRules(mark, seen, now, now);
         long since = rules.healthSince();
-        if (cause != null) {
+        if (cause != null && now - since >= problem.delay().toSeconds()) {
             rules.raise(problem.type, since, cause);
             rules.remind();
-        } else if (now - since >= SETTLE) {
+        } else if (cause == null && now - since >= SETTLE) {
             rules.resolve(since, problem.recovery, problem.type);
         }
         return rules.result(since, 0, List.of());

@@ -7,7 +7,8 @@ enum NoticeType {
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
     Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
     ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory"),
-    ServerUnreachable("server unreachable");
+    ServerUnreachable("server unreachable"),
+    DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ");
 
     final String label;
 

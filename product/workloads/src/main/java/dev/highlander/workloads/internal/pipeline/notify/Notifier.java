@@ -12,14 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +44,7 @@ public final class Notifier {
     private final ApiWriter api;
     private final InstantSource clock;
     private final Map<String, WorkloadMark> marks = new TreeMap<>();
-    private final Map<String, Outbox> outboxes = new TreeMap<>();
-    private final Map<String, Future<Delivery>> inFlight = new HashMap<>();
+    private final Dispatcher dispatcher = new Dispatcher();
     private final List<String> misrouted = new ArrayList<>();
     private Map<String, String> unmatched = Map.of();
     private Optional<NotificationState> stored = Optional.empty();
@@ -86,24 +82,21 @@ public final class Notifier {
             scanServer(problems, receivers, now);
             scanned = now;
         }
-        receivers.forEach(receiver -> advance(receiver, now));
-        // During a rollout, the next leader may know a receiver that this one does not.
-        outboxes.entrySet().removeIf(entry -> entry.getValue().isSpent(now)
-                && receivers.stream().map(Receiver::name).noneMatch(entry.getKey()::equals));
+        dispatcher.advance(receivers, now);
         try {
             save(now);
-            receivers.forEach(receiver -> send(sender, receiver, now));
+            dispatcher.send(sender, receivers, this::start, now);
         } catch (OwnershipLostException e) {
             log.debug("notifications withheld error=\"{}\"", e.getMessage());
         }
-        return new Status(Map.copyOf(outboxes), saveNotBefore > 0);
+        return new Status(dispatcher.outboxes(), saveNotBefore > 0);
     }
 
     private void load(long now) {
         stored = store.load();
         stored.ifPresent(state -> {
             marks.putAll(state.marks());
-            outboxes.putAll(state.outboxes());
+            dispatcher.restore(state.outboxes());
         });
         enabled = stored.map(NotificationState::enabled).orElse(now);
     }
@@ -136,7 +129,7 @@ public final class Notifier {
     }
 
     private void scanServer(Map<ServerProblem, String> problems, List<Receiver> receivers, long now) {
-        List<Receiver> defaults = receivers.stream().filter(receiver -> receiver.workloads().isEmpty()).toList();
+        List<Receiver> defaults = Routing.defaults(receivers);
         for (ServerProblem problem : ServerProblem.values()) {
             WorkloadMark mark = marks.getOrDefault(problem.markName(), WorkloadMark.NONE);
             enqueue(problem.markName(), NoticeRules.apply(mark, problem, problems.get(problem), now), defaults, now);
@@ -146,33 +139,11 @@ public final class Notifier {
     private void enqueue(String name, NoticeRules.Result result, List<Receiver> receivers, long now) {
         marks.put(name, result.mark());
         marks.remove(name, WorkloadMark.NONE);
-        for (Receiver receiver : receivers) {
-            for (Notice notice : receiver.isPing() ? result.pings() : result.changes()) {
-                outboxes.put(receiver.name(), outbox(receiver).add(receiver, notice, now));
-            }
-        }
-    }
-
-    private void advance(Receiver receiver, long now) {
-        Future<Delivery> request = inFlight.get(receiver.name());
-        if (request != null && !request.isDone()) {
-            return;
-        }
-        inFlight.remove(receiver.name());
-        Outbox before = outbox(receiver);
-        Outbox after = (request == null ? before : before.after(receiver, request.resultNow(), now)).prepare(receiver,
-                now);
-        outboxes.put(receiver.name(), after);
-        if (after.dropped().count() > before.dropped().count()) {
-            log.warn("notifications dropped receiver={} count={} reason=\"{}\"", receiver.name(),
-                    after.dropped().count() - before.dropped().count(), after.dropped().reason());
-        } else if (!after.error().isEmpty() && !after.error().equals(before.error())) {
-            log.warn("notification failed and is retried receiver={} error=\"{}\"", receiver.name(), after.error());
-        }
+        dispatcher.enqueue(result, receivers, now);
     }
 
     private void save(long now) {
-        NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), new TreeMap<>(outboxes),
+        NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), dispatcher.outboxes(),
                 List.copyOf(misrouted), unmatched);
         if (now < saveNotBefore || (saveNotBefore == 0 && stored.equals(Optional.of(state)))) {
             return;
@@ -190,18 +161,8 @@ public final class Notifier {
         }
     }
 
-    private void send(Sender sender, Receiver receiver, long now) {
-        List<Notice> due = outbox(receiver).due(now);
-        if (!due.isEmpty() && !inFlight.containsKey(receiver.name())) {
-            FutureTask<Delivery> request = new FutureTask<>(() -> sender.send(receiver, due));
-            // Only the start needs the ownership: a handover must not wait for the response.
-            var _ = authority.within(Duration.ofMillis(1),
-                    () -> Thread.ofVirtual().name("notify-" + receiver.name()).start(request));
-            inFlight.put(receiver.name(), request);
-        }
-    }
-
-    private Outbox outbox(Receiver receiver) {
-        return outboxes.getOrDefault(receiver.name(), Outbox.EMPTY);
+    /** Only the start needs the ownership: a handover must not wait for the response. */
+    private void start(Runnable request) {
+        var _ = authority.within(Duration.ofMillis(1), () -> Thread.ofVirtual().name("notify").start(request));
     }
 }

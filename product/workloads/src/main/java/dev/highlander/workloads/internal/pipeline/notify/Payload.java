@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 
 /** A message in a webhook's format. {@code path} and {@code query} are appended to those of the receiver's URL. Pure. */
@@ -23,13 +24,21 @@ record Payload(String path, String query, Map<String, String> headers, String bo
             case slack -> json("", slack(message));
             // Without wait, Discord reports no error for a message that it loses.
             case discord -> json("wait=true", discord(message));
-            case ntfy -> new Payload("", "", Map.of("Content-Type", TEXT, "Title", message.title(), "Click",
-                    message.link(), "Priority", message.hasProblem() ? "high" : "default"),
+            case ntfy -> new Payload("", "", ntfyHeaders(message),
                     message.plainText(PLAIN_BODY));
             case ping ->
                 new Payload(pingPath(message), "", Map.of("Content-Type", TEXT), message.plainText(PLAIN_BODY));
             case mail -> throw new IllegalArgumentException("mail is not sent over HTTP");
         };
+    }
+
+    private static Map<String, String> ntfyHeaders(Message message) {
+        Map<String, String> headers = new HashMap<>(Map.of("Content-Type", TEXT, "Title", message.title(), "Priority",
+                message.hasProblem() ? "high" : "default"));
+        if (!message.link().isEmpty()) {
+            headers.put("Click", message.link());
+        }
+        return headers;
     }
 
     private static Payload json(String query, ObjectNode body) {
@@ -48,6 +57,9 @@ record Payload(String path, String query, Map<String, String> headers, String bo
             }
             event.put("time", Instant.ofEpochSecond(notice.time()).toString()).put("cause", notice.cause()).put("link",
                     message.link(notice));
+            if (!notice.server().isEmpty()) {
+                event.put("server", notice.server());
+            }
             if (!notice.output().isEmpty()) {
                 event.put("output", notice.output());
             }
@@ -63,7 +75,7 @@ record Payload(String path, String query, Map<String, String> headers, String bo
                 .put("text", message.text(SLACK_SECTION,
                         text -> text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")));
         blocks.addObject().put("type", "context").putArray("elements").addObject().put("type", "mrkdwn").put("text",
-                "<" + message.link() + "|Console> id " + message.id());
+                (message.link().isEmpty() ? "" : "<" + message.link() + "|Console> ") + "id " + message.id());
         return body;
     }
 

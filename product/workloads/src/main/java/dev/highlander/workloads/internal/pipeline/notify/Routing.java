@@ -20,6 +20,11 @@ record Routing(List<Receiver> all, List<String> chosen) {
                 Stream.of(annotation.split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).toList());
     }
 
+    /** The receivers of problems that belong to no workload. */
+    static List<Receiver> defaults(List<Receiver> all) {
+        return all.stream().filter(receiver -> receiver.workloads().isEmpty()).toList();
+    }
+
     /** Neither a misspelled name nor a ping turns the default receivers off. */
     List<Receiver> receivers(WorkloadKey key) {
         boolean defaults = !chosen.contains(NONE)

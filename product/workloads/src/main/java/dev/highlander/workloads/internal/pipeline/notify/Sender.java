@@ -27,6 +27,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -35,31 +37,47 @@ import javax.net.ssl.SSLException;
 public final class Sender implements AutoCloseable {
     private static final int MAX_URL = SecretFile.MAX_BYTES;
     private static final int MAX_RESPONSE = 1024;
+    /** RFC 5321, section 4.5.3.2.6: a server that is still scanning a mail will deliver it, so an earlier retry sends a copy. */
+    private static final Duration MAIL_REPLY_TIMEOUT = Duration.ofMinutes(10);
+    /** A test is not retried, and somebody waits for it. */
+    private static final Duration TEST_MAIL_REPLY_TIMEOUT = Duration.ofMinutes(1);
+    private static final Pattern LOOPBACK_URL = Pattern
+            .compile("https?://(localhost|127(\\.[0-9]+){3}|\\[[0:]+1?])([:/].*)?");
 
     private final HighlanderConfig config;
     private final String ownConsole;
+    private final Supplier<String> server;
     private final Map<String, String> environment;
     private final Duration timeout;
     private final HttpClient http;
     private volatile NotificationConfig settings;
 
-    /** {@code ownConsole} is linked to unless the config has a {@code consoleUrl}. The timeout includes the response's body. */
-    public Sender(HighlanderConfig config, String ownConsole, Map<String, String> environment, ProxySelector proxy,
+    /**
+     * Creates a sender.
+     *
+     * @param ownConsole is linked to, unless the config has a {@code consoleUrl} or it is on loopback
+     * @param server this server's name; empty outside {@code up}
+     * @param timeout for a webhook's whole response, and for connecting to a mail server
+     */
+    public Sender(HighlanderConfig config, String ownConsole, Supplier<String> server, Map<String, String> environment,
+            ProxySelector proxy,
             Duration timeout) {
         this.config = config;
-        this.ownConsole = ownConsole;
+        this.ownConsole = LOOPBACK_URL.matcher(ownConsole).matches() ? "" : ownConsole;
+        this.server = server;
         this.settings = config.notifications();
         this.environment = environment;
         this.timeout = timeout;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER).proxy(proxy).build();
+                .followRedirects(HttpClient.Redirect.NEVER).proxy(proxy).sslContext(MachineTrust.context(environment))
+                .build();
     }
 
     /** Why a receiver's URL or files cannot be used, if it cannot. Sends nothing. */
     public static Optional<String> check(Receiver receiver, Map<String, String> environment) {
         try {
             if (receiver.mail().isPresent()) {
-                new Mailer(receiver.mail().get()).checkFiles();
+                new Mailer(receiver.mail().get(), environment).checkFiles();
             } else {
                 var _ = url(receiver, environment);
             }
@@ -90,12 +108,18 @@ public final class Sender implements AutoCloseable {
         return settings;
     }
 
+    String server() {
+        return server.get();
+    }
+
     Delivery send(Receiver receiver, List<Notice> notices) {
         String consoleUrl = settings.consoleUrl().orElse(ownConsole).replaceFirst("/+$", "");
-        Message message = new Message(config.cluster().name(), config.tenant(), consoleUrl, notices);
+        Message message = new Message(config.cluster().name(), config.tenant(), server(), consoleUrl, notices);
         try {
             if (receiver.mail().isPresent()) {
-                return new Mailer(receiver.mail().get()).send(message, timeout);
+                boolean test = notices.getFirst().type() == NoticeType.Test;
+                return new Mailer(receiver.mail().get(), environment).send(message, timeout,
+                        test ? TEST_MAIL_REPLY_TIMEOUT : MAIL_REPLY_TIMEOUT);
             }
             return exchange(receiver,
                     request(url(receiver, environment), Payload.of(receiver.format(), message), message.id()));
@@ -130,7 +154,7 @@ public final class Sender implements AutoCloseable {
     private static String describe(Throwable error) {
         return switch (error) {
             case ConnectException _ -> "cannot connect; check the host, the port and the network policy";
-            case SSLException _ -> "TLS failed; check that the JVM trusts the receiver's certificate";
+            case SSLException _ -> "TLS failed; check that this machine or Java trusts the receiver's certificate";
             default -> "the request failed with " + error.getClass().getSimpleName();
         };
     }

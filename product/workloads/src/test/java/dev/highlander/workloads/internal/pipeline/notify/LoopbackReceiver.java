@@ -58,6 +58,10 @@ public final class LoopbackReceiver implements AutoCloseable {
 
     /** Has one webhook of each format, named after it. The ping is for the workload {@code backup}. */
     public Sender sender(Duration timeout) throws InvalidConfigException {
+        return sender(timeout, "http://console/");
+    }
+
+    Sender sender(Duration timeout, String ownConsole) throws InvalidConfigException {
         StringBuilder yaml = new StringBuilder("notifications:\n  receivers:\n");
         Map<String, String> urls = new HashMap<>();
         for (MessageFormat format : EnumSet.complementOf(EnumSet.of(MessageFormat.mail))) {
@@ -69,7 +73,7 @@ public final class LoopbackReceiver implements AutoCloseable {
         return new Sender(
                 ConfigReader.read("config.yaml", yaml.toString(),
                         new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host")).config(),
-                "http://console/", urls, HttpClient.Builder.NO_PROXY, timeout);
+                ownConsole, () -> "one", urls, HttpClient.Builder.NO_PROXY, timeout);
     }
 
     public List<Request> to(String receiver) {

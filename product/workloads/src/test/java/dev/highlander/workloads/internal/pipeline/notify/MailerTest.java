@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.KeyManagerFactory;
@@ -44,7 +45,7 @@ class MailerTest {
     private static final String OPS = "ops@example.test";
     private static final String PASSWORD = "a sécret";
     private static final String INJECTION = "\r\nBcc: other@example.test\r\n.\r\nRSET\r\n";
-    private static final Message FAILED = new Message("default", "default", "http://console",
+    private static final Message FAILED = new Message("default", "default", "one", "http://console",
             List.of(Notice.of(NoticeType.RunFailed,
                     "cronjob/shop/backup" + INJECTION, 60, "code 3" + INJECTION,
                     "2027-03-01T12:00:00.123456789Z first é😀\n" + "x".repeat(5000) + INJECTION + "last line")));
@@ -55,6 +56,7 @@ class MailerTest {
     private @Nullable SMTPServer server;
     private final List<byte[]> received = new CopyOnWriteArrayList<>();
     private final List<String> logins = new CopyOnWriteArrayList<>();
+    private Map<String, String> environment = Map.of();
 
     @ParameterizedTest
     @EnumSource(names = {"starttls", "tls"})
@@ -111,12 +113,23 @@ class MailerTest {
         assertThat(received).hasSize(1);
     }
 
+    @Test
+    void theMachinesAuthoritiesCountUnlessACaFileIsGiven() throws Exception {
+        start(Encryption.tls, "127.0.0.1");
+        environment = Map.of("SSL_CERT_FILE",
+                Files.move(directory.resolve("ca"), directory.resolve("bundle")).toString());
+        assertThat(send(Encryption.tls, PASSWORD, OPS)).isEqualTo(Delivery.SUCCESS);
+
+        trustNewAuthority();
+        assertThat(send(Encryption.tls, PASSWORD, OPS).error()).contains("TLS");
+    }
+
     private Delivery send(Encryption encryption, String password, String... to) throws IOException {
         Path file = Files.writeString(directory.resolve("password"), password);
         return new Mailer(new Mail("127.0.0.1", Optional.of(requireNonNull(server).getPortAllocated()), encryption,
-                Optional.of(directory.resolve("ca").toString()),
-                Optional.of("highlander"), Optional.of(file.toString()), "cron@example.test", List.of(to)))
-                .send(FAILED, Duration.ofMinutes(1));
+                Optional.of(directory.resolve("ca")).filter(Files::exists).map(Path::toString),
+                Optional.of("highlander"), Optional.of(file.toString()), "cron@example.test", List.of(to)), environment)
+                .send(FAILED, Duration.ofMinutes(1), Duration.ofMinutes(1));
     }
 
     private void start(Encryption encryption, String certifiedName) throws Exception {

@@ -12,6 +12,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +52,7 @@ class SenderTest {
         assertThat(ntfy.body().getBytes(UTF_8)).hasSizeLessThan(4096);
         assertThat(ntfy.body()).contains("1970-01-01T00:01:00Z").doesNotContain("http://link");
         assertThat(ntfy.headers().get("Title")).singleElement().asString().startsWith("[Highlander] ")
-                .endsWith("failed");
+                .contains("backup", "failed").endsWith("(from one)");
         assertThat(ntfy.headers()).containsEntry("Authorization", List.of("Basic dXNlcjpzZWNyZXQ="));
         assertThat(hook.to("json").getFirst().json().path("events")).hasSize(count);
     }
@@ -90,8 +93,43 @@ class SenderTest {
                 .contains("the variable json").doesNotContain("secret");
     }
 
+    @Test
+    void aTitleNamesTheFirstJobsAndWhereTheyRan() {
+        sender.send(receiver(MessageFormat.json), Stream.of("a", "b", "c", "d")
+                .map(job -> Notice.of(NoticeType.RunFailed, "cronjob/default/" + job, 60, "", "").on("two")).toList());
+
+        assertThat(hook.requests.getFirst().json().path("title").asText())
+                .isEqualTo("[Highlander] 4 failed: a, b, c and 1 more on two");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http://127.0.0.1:8080/", "https://localhost:8080/", "http://[0:0:0:0:0:0:0:1]:8080/"})
+    void noFormatLinksToLoopback(String console) throws Exception {
+        try (Sender local = hook.sender(Duration.ofMinutes(1), console)) {
+            local.settings().receivers().forEach(receiver -> local.send(receiver, List.of(FAILED)));
+        }
+        assertThat(hook.requests).hasSize(5)
+                .allSatisfy(request -> assertThat(request.body() + request.headers().keySet())
+                        .doesNotContain(":8080", "/workloads/", "Console", "Click"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"59,''", "600,DatabaseUnavailable Recovered"})
+    void anOutageOfTheDatabaseIsReportedOnceIfItLastsAMinute(int seconds, String events) {
+        AtomicLong now = new AtomicLong();
+        DatabaseNotifier notifier = new DatabaseNotifier(Runnable::run, () -> Instant.ofEpochSecond(now.get()));
+        while (now.incrementAndGet() < 1000) {
+            notifier.tick(sender, now.get() <= seconds ? Optional.of("refused") : Optional.empty());
+        }
+
+        assertThat(hook.to("json").stream().flatMap(request -> request.json().findValuesAsText("type").stream())
+                .collect(Collectors.joining(" "))).isEqualTo(events);
+        assertThat(hook.to("ping")).isEmpty();
+    }
+
     private Receiver receiver(MessageFormat format) {
         return sender.settings().receivers().stream().filter(receiver -> receiver.format() == format).findFirst()
                 .orElseThrow();
     }
+
 }
