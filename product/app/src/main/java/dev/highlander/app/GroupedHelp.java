@@ -9,7 +9,8 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /** Lists the commands by what they are for. A group without an installed command is left out. */
 final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
-            new Group("Run jobs", List.of("up", "import", "validate", "run", "runs", "logs", "stop", "notify")),
+            new Group("Run jobs",
+                    List.of("up", "import", "validate", "run", "runs", "logs", "stop", "notify", "servers")),
             new Group("Inspect", List.of("status", "workloads", "describe", "events", "pods", "doctor")),
             new Group("Operate workloads", List.of("restart", "suspend", "resume", "pause", "unpause")),
             new Group("Guard workloads", List.of("inject", "uninject", "switchover", "drill", "lock")),

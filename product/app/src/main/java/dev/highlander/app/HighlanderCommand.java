@@ -18,6 +18,7 @@ import dev.highlander.app.operate.OrderCommand;
 import dev.highlander.app.operate.PauseCommand;
 import dev.highlander.app.operate.PodsCommand;
 import dev.highlander.app.operate.RunsCommand;
+import dev.highlander.app.operate.ServersCommand;
 import dev.highlander.app.operate.StatusCommand;
 import dev.highlander.app.operate.StepDownCommand;
 import dev.highlander.app.operate.SwitchoverCommand;
@@ -51,6 +52,7 @@ import picocli.CommandLine.Spec;
 final class HighlanderCommand implements Runnable {
     private static final List<Class<?>> PRODUCT = List.of(ControllerCommand.class,
             StatusCommand.class, WorkloadsCommand.class, DescribeCommand.class, EventsCommand.class, PodsCommand.class,
+            ServersCommand.class,
             LeaderCommand.class, HistoryCommand.class,
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
             OrderCommand.Stop.class, RunsCommand.class,

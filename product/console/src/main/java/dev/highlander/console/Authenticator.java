@@ -120,7 +120,10 @@ final class Authenticator {
     }
 
     private static void cookie(Request request, Response response, String value, long seconds) {
+        // A client that forges a proxy's header only restricts its own cookie.
+        boolean https = secure(request) != null
+                || "https".equalsIgnoreCase(request.getHeaders().get(HttpHeader.X_FORWARDED_PROTO));
         response.getHeaders().add(HttpHeader.SET_COOKIE, COOKIE + "=" + value + "; Path=/; Max-Age=" + seconds
-                + "; HttpOnly; SameSite=Strict" + (secure(request) == null ? "" : "; Secure"));
+                + "; HttpOnly; SameSite=Strict" + (https ? "; Secure" : ""));
     }
 }

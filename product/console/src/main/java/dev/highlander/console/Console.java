@@ -2,6 +2,7 @@ package dev.highlander.console;
 
 import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.ServerRoutes;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
@@ -67,7 +68,8 @@ public final class Console implements AutoCloseable {
         shards = new Broadcast(dashboard::shards, dashboard::pulse);
         server.setHandler(
                 new ConsoleHandler(new HostRule(settings.bindAddress()), settings.access(), new Router(source, clock),
-                        new WorkloadRoutes(new ControllerWorkloads(source), workloads, clock), control,
+                        new WorkloadRoutes(new ControllerWorkloads(source), workloads, clock), new ServerRoutes(source),
+                        control,
                         Map.of(ConsoleHandler.STREAM, broadcast, ConsoleHandler.SHARDS, shards), metrics.registry(),
                         settings.metricsPath()));
     }

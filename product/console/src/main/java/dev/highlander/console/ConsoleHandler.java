@@ -4,6 +4,7 @@ import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
 import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.QueryParameters;
+import dev.highlander.console.internal.ServerRoutes;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.model.LeaderControl;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -55,6 +56,7 @@ final class ConsoleHandler extends Handler.Abstract {
     private final Authenticator authenticator;
     private final Router router;
     private final WorkloadRoutes workloads;
+    private final ServerRoutes servers;
     private final LeaderControl control;
     private final Map<String, Broadcast> streams;
     private final PrometheusRegistry registry;
@@ -62,7 +64,8 @@ final class ConsoleHandler extends Handler.Abstract {
     private final ExpositionFormats formats = ExpositionFormats.init();
     private final Semaphore blockingRequests = new Semaphore(MAX_BLOCKING_REQUESTS);
 
-    ConsoleHandler(HostRule hosts, Access access, Router router, WorkloadRoutes workloads, LeaderControl control,
+    ConsoleHandler(HostRule hosts, Access access, Router router, WorkloadRoutes workloads, ServerRoutes servers,
+            LeaderControl control,
             Map<String, Broadcast> streams, PrometheusRegistry registry, String metricsPath) {
         // The handler never blocks, so Jetty may run it on a selector thread.
         super(InvocationType.NON_BLOCKING);
@@ -70,6 +73,7 @@ final class ConsoleHandler extends Handler.Abstract {
         this.authenticator = new Authenticator(access);
         this.router = router;
         this.workloads = workloads;
+        this.servers = servers;
         this.control = control;
         this.streams = streams;
         this.registry = registry;
@@ -82,9 +86,13 @@ final class ConsoleHandler extends Handler.Abstract {
                 .put("Content-Security-Policy", POLICY).put("Cross-Origin-Resource-Policy", "same-origin");
         String path = Request.getPathInContext(request);
         boolean metricsOnly = METRICS_CONNECTOR.equals(request.getConnectionMetaData().getConnector().getName());
-        if (!hosts.accepts(Request.getServerName(request))) {
+        // A page that has rebound its name to loopback has no credentials, but open metrics need none.
+        boolean unprotected = !authenticator.access().isGuarded()
+                || (path.equals(metricsPath) && authenticator.access().isMetricsOpen());
+        if (unprotected && !hosts.accepts(Request.getServerName(request))) {
             send(request, response, callback,
-                    BufferedResponse.error(403, "this console accepts only the host name localhost"));
+                    BufferedResponse.error(403, "without a token, this console accepts only the host name localhost;"
+                            + " behind a proxy, use `up --require-token` or console.operateTokenFile"));
             return true;
         }
         if (path.equals(SESSION) && !metricsOnly) {
@@ -98,7 +106,10 @@ final class ConsoleHandler extends Handler.Abstract {
         } else if (path.equals(STEP_DOWN) && !metricsOnly) {
             stepDown(request, response, callback);
         } else if (!isRead(request) && !metricsOnly && WorkloadRoutes.isOrder(path)) {
-            order(request, response, callback, path);
+            order(request, response, callback, WorkloadRoutes.order(path), query -> workloads.carryOut(path, query));
+        } else if (!metricsOnly && ServerRoutes.isOrder(path)) {
+            order(request, response, callback, path.substring(path.lastIndexOf('/') + 1),
+                    query -> servers.respond(path, query));
         } else if (!isRead(request)) {
             response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
             send(request, response, callback, BufferedResponse.error(405, "only GET and HEAD are served here"));
@@ -122,6 +133,8 @@ final class ConsoleHandler extends Handler.Abstract {
             sendBlocking(request, response, callback, query -> workloads.outage(path, query));
         } else if (path.equals("/api/node-loss")) {
             sendBlocking(request, response, callback, query -> workloads.nodeLoss(query));
+        } else if (path.equals(ServerRoutes.LIST)) {
+            sendBlocking(request, response, callback, query -> servers.respond(path, query));
         } else if (workloads.isDetail(path)) {
             sendBlocking(request, response, callback, query -> workloads.detail(path, query));
         } else {
@@ -145,8 +158,8 @@ final class ConsoleHandler extends Handler.Abstract {
         return open ? Optional.empty() : Optional.of(Role.READ);
     }
 
-    private void order(Request request, Response response, Callback callback, String path) {
-        String order = WorkloadRoutes.order(path);
+    private void order(Request request, Response response, Callback callback, String order,
+            Function<QueryParameters, BufferedResponse> route) {
         if (!request.getMethod().equals("POST")) {
             response.getHeaders().put(HttpHeader.ALLOW, "POST");
             send(request, response, callback, BufferedResponse.error(405, "only POST is served here"));
@@ -154,7 +167,7 @@ final class ConsoleHandler extends Handler.Abstract {
             send(request, response, callback,
                     BufferedResponse.error(403, "expected the header " + INTENT + ": " + order));
         } else {
-            sendBlocking(request, response, callback, query -> workloads.carryOut(path, query));
+            sendBlocking(request, response, callback, route);
         }
     }
 

@@ -26,7 +26,7 @@ final class Dashboard {
         this.clock = clock;
     }
 
-    /** The data of {@code GET /api/summary}. Its cost does not grow with the number of workloads. */
+    /** The data of {@code GET /api/summary}. Its size does not grow with the number of workloads. */
     Map<String, Object> summary() {
         ControllerStatus controller = source.controller();
         Map<String, Object> summary = new LinkedHashMap<>();
@@ -34,6 +34,10 @@ final class Dashboard {
         summary.put("remaining", controller.leadership().remaining().toMillis());
         summary.put("controller", controller(controller));
         summary.put("ready", source.readiness());
+        if (source.servers().isPresent()) {
+            summary.put("hasServers", true);
+        }
+        source.hostOnlyNamespaces().ifPresent(namespaces -> summary.put("hostOnlyNamespaces", namespaces));
         source.tenantPause().ifPresent(pause -> summary.put("tenantPause", pause));
         return summary;
     }

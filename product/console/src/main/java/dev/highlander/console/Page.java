@@ -17,7 +17,8 @@ final class Page {
     private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "console.js", "controllers.js",
             "cron.js",
             "health.js", "leader.js",
-            "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "shards.js", "table.js", "timeline.js",
+            "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "servers.js", "shards.js", "table.js",
+            "timeline.js",
             "view.js",
             "workload.js");
     /** {@code /workloads/KIND/NAMESPACE/NAME}. The page is the same for all, so it reveals no name before sign-in. */
@@ -36,6 +37,7 @@ final class Page {
         files.put("/dashboard", overview);
         files.put("/dashboard/", overview);
         files.put("/runs", page("all-runs.html", "all-runs.js", "/runs"));
+        files.put("/servers", page("servers.html", "servers.js", "/servers"));
         files.put("/nodes", page("nodes.html", "nodes.js", "/nodes"));
         files.put("/controllers", page("controllers.html", "controllers.js", "/controllers"));
         files.put("/shards", page("shards.html", "shards.js", "/shards"));
@@ -52,7 +54,7 @@ final class Page {
     /** A main part and its script in the common frame, with the navigation's link to {@code section} marked. */
     private static BufferedResponse page(String main, String script, String section) {
         String link = "<a href=\"" + section + "\"";
-        String html = text("frame.html").replace(link + ">", link + " aria-current=\"page\">")
+        String html = text("frame.html").replace(link, link + " aria-current=\"page\"")
                 .replace("<!--script-->", "/" + script).replace("<!--main-->\n", text(main));
         return new BufferedResponse(200, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8), true);
     }

@@ -1,5 +1,6 @@
 package dev.highlander.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +10,8 @@ import dev.highlander.console.access.Role;
 import dev.highlander.console.access.TokenFile;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,7 +49,7 @@ class GuardedConsoleTest {
                 TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), false,
                 InstantSource.fixed(SampleSource.NOW));
         console = Console.start(
-                new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", access, Optional.empty()), source,
+                new ConsoleSettings("127.0.0.1", 0, Optional.empty(), "/metrics", access, Optional.empty()), source,
                 source, source, new HighlanderMetrics(false), InstantSource.fixed(SampleSource.NOW));
     }
 
@@ -79,7 +82,7 @@ class GuardedConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/status", "/api/status", "/api/workloads", "/api/pods", "/api/events-stream", "/metrics",
-        "/debug/status", "/api/logs/heartbeat", "/api/session", "/nothing"})
+        "/debug/status", "/api/logs/heartbeat", "/api/servers", "/api/session", "/nothing"})
     void dataRoutesRequireAToken(String path) throws Exception {
         HttpResponse<String> answer = send("GET", path, "");
         assertThat(answer.statusCode()).isEqualTo(401);
@@ -92,7 +95,7 @@ class GuardedConsoleTest {
     void aReadTokenCannotSendCommands() throws Exception {
         assertThat(send("GET", "/status", READS).statusCode()).isEqualTo(200);
         assertThat(send("GET", "/metrics", READS).statusCode()).isEqualTo(200);
-        for (String path : List.of("/api/step-down", "/api/workloads/heartbeat/suspend")) {
+        for (String path : List.of("/api/step-down", "/api/servers/one/drain", "/api/workloads/heartbeat/suspend")) {
             HttpResponse<String> answer = send("POST", path, READS, "X-Highlander-Intent",
                     path.substring(path.lastIndexOf('/') + 1));
             assertThat(answer.statusCode()).isEqualTo(403);
@@ -186,5 +189,17 @@ class GuardedConsoleTest {
                 new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", Access.EVERYBODY, Optional.empty()),
                 source, source, source, new HighlanderMetrics(false), InstantSource.system()))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("without authentication");
+    }
+
+    @Test
+    void behindAProxyAnyHostNameWorksAndTheCookieIsSecure() throws Exception {
+        try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), console.port())) {
+            socket.getOutputStream().write(String.join("\r\n", "POST /api/session HTTP/1.0", "Host: jobs.example.test",
+                    "X-Forwarded-Proto: https", "X-Highlander-Intent: session", "Authorization: Bearer " + READS, "",
+                    "").getBytes(UTF_8));
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains(" 200 ",
+                    "SameSite=Strict; Secure");
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.guard.internal.ImageConfig;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -376,6 +378,19 @@ public final class WorkloadController implements AutoCloseable {
     /** A cron job's runs with their kept output, the newest first. Waits for the API server. */
     public List<RecordedRun> runs(WorkloadKey key) {
         return context.runs.list(key).reversed();
+    }
+
+    /** The workloads' namespaces, unless one of them is a container. */
+    public Optional<Set<String>> hostOnlyNamespaces() {
+        Set<String> namespaces = new TreeSet<>();
+        for (WorkloadKey key : context.desired.unsortedKeys().toList()) {
+            WorkloadSpec spec = context.desired.declared(key).valid().flatMap(Workload::spec).orElse(null);
+            if (spec != null && !spec.template().isHostProgram()) {
+                return Optional.empty();
+            }
+            namespaces.add(key.namespace());
+        }
+        return injectedReports().isEmpty() ? Optional.of(namespaces) : Optional.empty();
     }
 
     /** Sends what is due, if this controller leads. Call it every second, from one thread that may wait for the API server. Its types are no API. */

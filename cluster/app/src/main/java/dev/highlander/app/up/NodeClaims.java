@@ -41,7 +41,7 @@ record NodeClaims(KubernetesClient client, String machineId) {
             throw new UserError("node " + name
                     + " belongs to a machine with another /etc/machine-id. A new server needs"
                     + " its own host name, and a data directory with nothing but pki. If this machine replaces the other,"
-                    + " make sure that the other is off, and run `kubectl delete node " + name
+                    + " make sure that the other is off, and run `highlander servers remove " + name
                     + "` on a running server");
         }
         return false;

@@ -100,13 +100,13 @@ final class PeerServers {
         List<String> unreachable = new ArrayList<>();
         for (Server peer : peers.values()) {
             if (peer.kubeletPort() == 0) {
-                problems.add("server " + peer.name() + " has no --address; give it one, or delete its node");
+                problems.add("server " + peer.name() + " has no --address; give it one" + removal(peer));
                 continue;
             }
             probe(peer).ifPresent(endpoint -> {
                 unreachable.add(endpoint);
                 problems.add("cannot reach server " + peer.name() + " at " + endpoint
-                        + "; start it, open that TCP port, or delete its node");
+                        + "; start it, or open that TCP port" + removal(peer));
             });
             for (String endpoint : peer.unreachable().split(",", -1)) {
                 if (peer.isReady() && endpoint.startsWith(self.address() + ":")) {
@@ -121,6 +121,11 @@ final class PeerServers {
         }
         publish(self, String.join(",", unreachable));
         return problems;
+    }
+
+    private static String removal(Server peer) {
+        return ". If it is gone for good, make sure that it is off, and run `highlander servers remove " + peer.name()
+                + "`";
     }
 
     /** The peer's first closed port as {@code address:port}, once it has failed often enough. */

@@ -149,6 +149,16 @@ final class Running implements AutoCloseable {
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
         controller.ifPresent(running -> running.reportMachine(shortages::current));
+        if (controller.isPresent() && cluster.agent().isPresent()) {
+            RunningController running = controller.get();
+            ClockOffsets clocks = new ClockOffsets(time, clock);
+            running.runOnServer(cluster.nodeName(),
+                    new ServerMaintenance(client, cluster.nodeName(), clocks, running::isPaused));
+            if (options.storage().isShared()) {
+                closing.add("clocks", clocks.watch(client, cluster.nodeName()));
+                running.reportSharedStore(cluster::trouble, clocks::problem);
+            }
+        }
         if (controller.isPresent() && options.endpoint().isPresent()) {
             InetAddress address = options.endpoint().get().getAddress();
             PeerServers peers = new PeerServers(client, cluster.nodeName(), address, PeerServers::connects);
@@ -190,13 +200,15 @@ final class Running implements AutoCloseable {
         console.ifPresent(
                 url -> published.add("address", new RunningUp(URI.create(url), file).publish(directory.path())));
         Hints hints = Hints.ofThisProcess();
-        List<String> commands = new ArrayList<>(hints.kubectl(cluster.kubeconfig()));
+        boolean hostOnly = !config.workloads().isEmpty()
+                && controller.filter(RunningController::hasOnlyHostPrograms).isPresent();
+        List<String> commands = new ArrayList<>(hostOnly ? List.of() : hints.kubectl(cluster.kubeconfig()));
         commands.addAll(console.map(url -> hints.console(url, config))
                 .orElseGet(() -> List.of(processes.isPresent()
                         ? "# kill -9 the process that leads, and see another take over"
                         : hints.controller(file, cluster.kubeconfig()))));
         String banner = """
-                Highlander %s: a cluster in one process, and its singletons
+                Highlander %s: %s
 
                   console      %s
                   API server   %s  (Kubernetes 1.32)
@@ -209,6 +221,7 @@ final class Running implements AutoCloseable {
                 %s
                 Ctrl-C stops everything. What happens:
                 """.formatted(Version.text(),
+                hostOnly ? "this server's jobs and workers" : "a cluster in one process, and its singletons",
                 console.or(() -> processes.map(running -> ChildProcesses.aligned(running.table())))
                         .orElse("none, as there is no controller"),
                 cluster.address(),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.UserError;
+import dev.highlander.console.model.ServerControl;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.client.LocalClients;
@@ -11,11 +12,16 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.testkit.ManualTime;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -32,6 +38,8 @@ class ServerNodesTest {
     private final KubernetesClient client = EmbeddedCluster
             .client(new LocalClients(api.handler(), new KubernetesSerialization()), "test");
     private final Set<InetSocketAddress> blocked = new HashSet<>();
+    private final ServerMaintenance maintenance = new ServerMaintenance(client, "one",
+            new ClockOffsets(new ManualTime(), InstantSource.system()), key -> key.name().equals("paused"));
 
     @Test
     void anotherMachineIsRefusedANodesNameUntilTheNodeIsDeleted() {
@@ -40,7 +48,7 @@ class ServerNodesTest {
         assertThat(first.claim("web")).isTrue();
         assertThat(first.claim("web")).isFalse();
         assertThatThrownBy(() -> second.claim("web")).isInstanceOf(UserError.class)
-                .hasMessageContaining("kubectl delete node web");
+                .hasMessageContaining("highlander servers remove web");
 
         client.nodes().withName("web").delete();
 
@@ -83,6 +91,64 @@ class ServerNodesTest {
                 .contains("203.0.113.77 is not an address of this machine");
     }
 
+    @Test
+    void aDrainStopsOnlyWorkersThatCanMoveAndLastsUntilTheRunsHaveEnded() {
+        server("one", "127.0.0.1", 10250);
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("backup", "Job", "");
+        podOnTwo("paused", "WorkloadProcess", "");
+        podOnTwo("tied", "WorkloadProcess", "kubernetes.io/hostname: two");
+        podOnTwo("worker", "WorkloadProcess", "");
+
+        maintenance.drain("two");
+        assertThat(two().programs()).containsExactly(
+                new ServerControl.Program("default", "backup", "backup-1", false, ""),
+                new ServerControl.Program("default", "paused", "", false, "it is paused"),
+                new ServerControl.Program("default", "tied", "", false, "no other server may run it"),
+                new ServerControl.Program("default", "worker", "", true, ""));
+        for (String pod : List.of("worker-pod", "backup-pod")) {
+            assertThat(two().state()).isEqualTo(ServerControl.State.Draining);
+            client.pods().inNamespace("default").withName(pod).withGracePeriod(0).delete();
+        }
+        assertThat(two().state()).isEqualTo(ServerControl.State.Drained);
+
+        maintenance.resume("two");
+        assertThat(two().state()).isEqualTo(ServerControl.State.Ready);
+    }
+
+    @Test
+    void aRunningServerIsNeverRemovedAndASilentOneOnlyAfterAConfirmation() {
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("worker", "WorkloadProcess", "");
+        assertThatThrownBy(() -> maintenance.remove("two", true)).hasMessageContaining("is running");
+
+        Node node = client.nodes().withName("two").require();
+        node.getStatus().getConditions().getFirst().setStatus("Unknown");
+        client.resource(node).updateStatus();
+        maintenance.drain("two");
+        assertThatThrownBy(() -> maintenance.remove("two", false)).hasMessageContaining("could run twice");
+
+        maintenance.remove("two", true);
+        assertThat(maintenance.list()).isEmpty();
+    }
+
+    private ServerControl.Server two() {
+        return maintenance.list().getLast();
+    }
+
+    private void podOnTwo(String workload, String ownerKind, String nodeSelector) {
+        client.resource("""
+                apiVersion: v1
+                kind: Pod
+                metadata:
+                  name: %1$s-pod
+                  namespace: default
+                  labels: {app: %1$s, managed-by: k8-highlander}
+                  ownerReferences: [{apiVersion: example.test/v1, kind: %2$s, name: %1$s-1, uid: owner}]
+                spec: {nodeName: two, nodeSelector: {%3$s}, containers: [{name: main, image: none}]}
+                """.formatted(workload, ownerKind, nodeSelector)).create();
+    }
+
     private static String check(PeerServers server) {
         server.check();
         return server.problem().orElse("");
@@ -99,6 +165,8 @@ class ServerNodesTest {
                   daemonEndpoints: {kubeletEndpoint: {Port: %s}}
                   conditions: [{type: Ready, status: "True"}]
                 """.formatted(name, PeerServers.API_PORT_LABEL, Nodes.VERSION, address, kubeletPort)).create();
+        // As the node controller would.
+        client.nodes().withName(name).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"taints\":null}}");
         return new PeerServers(client, name, InetAddress.ofLiteral(address), endpoint -> !blocked.contains(endpoint));
     }
 }

@@ -13,6 +13,7 @@ import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.RaftView;
 import dev.highlander.console.model.Readiness;
+import dev.highlander.console.model.ServerControl;
 import dev.highlander.console.model.ShardsView;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.StoreView;
@@ -37,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -57,6 +59,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private final AtomicReference<Supplier<Optional<ConfigurationView>>> configuration = new AtomicReference<>(
             Optional::empty);
     private volatile Supplier<Optional<String>> peerProblem = Optional::empty;
+    private volatile Supplier<Optional<String>> clockProblem = Optional::empty;
+    private volatile Optional<ServerControl> servers = Optional.empty();
     private volatile Optional<String> configMismatch = Optional.empty();
     private volatile Supplier<List<ControllersView.Controller>> standbys = List::of;
 
@@ -92,6 +96,27 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     void peerProblem(Supplier<Optional<String>> source) {
         peerProblem = source;
+    }
+
+    void clockProblem(Supplier<Optional<String>> source) {
+        clockProblem = source;
+    }
+
+    void servers(ServerControl control) {
+        servers = Optional.of(control);
+    }
+
+    @Override
+    public Optional<ServerControl> servers() {
+        return servers;
+    }
+
+    @Override
+    public Optional<Set<String>> hostOnlyNamespaces() {
+        if (servers.isEmpty() || !shards().divisions().isEmpty()) {
+            return Optional.empty();
+        }
+        return controller.workloads().hostOnlyNamespaces();
     }
 
     void configMismatch(Optional<String> found) {
@@ -140,7 +165,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                                 .map(refused -> "the changed configuration was rejected: " + refused),
                         controller.workloads().failure()
                                 .map(why -> "cannot reconcile " + MissingPermission.explain(why)),
-                        configMismatch, peerProblem.get(),
+                        configMismatch, peerProblem.get(), clockProblem.get(),
                         Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
                                 .filter(_ -> !controller.workloads().synced()
                                         && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))))

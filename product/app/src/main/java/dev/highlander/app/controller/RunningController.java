@@ -4,6 +4,7 @@ import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.app.console.ControllerOrders;
+import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.app.internal.notify.Notifications;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Hangup;
@@ -12,9 +13,11 @@ import dev.highlander.app.shards.picture.ShardWatch;
 import dev.highlander.console.Console;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.ServerControl;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
@@ -235,7 +238,31 @@ public final class RunningController implements AutoCloseable {
     /** Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block. */
     public void reportPeers(Supplier<Optional<String>> problem) {
         view.peerProblem(problem);
-        problems.includePeers(problem);
+        problems.include(ServerProblem.SERVER_UNREACHABLE, problem);
+    }
+
+    /** Names this server in notifications, and lets the console manage the servers. */
+    public void runOnServer(String name, ServerControl servers) {
+        notifications.nameServer(name);
+        view.servers(servers);
+    }
+
+    /** Notifies of an outage of the servers' database, and of differences between their clocks or config files. The suppliers must not block. */
+    public void reportSharedStore(Supplier<Optional<String>> outage, Supplier<Optional<String>> clocks) {
+        notifications.watchDatabase(outage);
+        view.clockProblem(clocks);
+        problems.include(ServerProblem.CLOCK_SKEW, clocks);
+        problems.include(ServerProblem.CONFIG_MISMATCH, view::configMismatch);
+    }
+
+    /** Whether it runs on a server, and no workload is a container. */
+    public boolean hasOnlyHostPrograms() {
+        return view.hostOnlyNamespaces().isPresent();
+    }
+
+    /** Whether a workload is paused, by itself or with its tenant. */
+    public boolean isPaused(WorkloadKey key) {
+        return view.tenantPause().isPresent() || view.workloadPauses().containsKey(WorkloadDetails.name(key));
     }
 
     /** Makes it a witness for guarded workloads, on one of several servers that share a store. */

@@ -5,6 +5,7 @@ import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,7 @@ final class ServerProblems {
     private final String controller;
     private final Supplier<Optional<ConfigurationView>> configuration;
     private volatile Supplier<Map<ServerProblem, String>> machine = Map::of;
-    private volatile Supplier<Optional<String>> peers = Optional::empty;
+    private final Map<ServerProblem, Supplier<Optional<String>>> causes = new ConcurrentHashMap<>();
 
     ServerProblems(String controller, Supplier<Optional<ConfigurationView>> configuration) {
         this.controller = controller;
@@ -25,14 +26,14 @@ final class ServerProblems {
         machine = problems;
     }
 
-    void includePeers(Supplier<Optional<String>> problem) {
-        peers = problem;
+    void include(ServerProblem problem, Supplier<Optional<String>> cause) {
+        causes.put(problem, cause);
     }
 
     /** Each cause starts with the controller's id, because several servers may share a receiver. */
     Map<ServerProblem, String> current() {
         Map<ServerProblem, String> problems = new HashMap<>(machine.get());
-        peers.get().ifPresent(cause -> problems.put(ServerProblem.SERVER_UNREACHABLE, cause));
+        causes.forEach((problem, source) -> source.get().ifPresent(cause -> problems.put(problem, cause)));
         configuration.get().filter(view -> !view.refused().isEmpty())
                 .ifPresent(view -> problems.put(ServerProblem.CONFIG_REJECTED, rejection(view)));
         problems.replaceAll((_, cause) -> controller + ": " + cause);

@@ -3,6 +3,7 @@ package dev.highlander.console.model;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Provides the status that the console serves. It is called often and concurrently, and must return from memory within
@@ -78,5 +79,15 @@ public interface StatusSource {
     /** The tenant's controllers and clusters. */
     default ControllersView controllers() {
         return ControllersView.of(this, List.of());
+    }
+
+    /** The servers, if this controller is part of {@code highlander up}. */
+    default Optional<ServerControl> servers() {
+        return Optional.empty();
+    }
+
+    /** If all workloads are host programs, their namespaces. The pages then leave out what concerns only Kubernetes. */
+    default Optional<Set<String>> hostOnlyNamespaces() {
+        return Optional.empty();
     }
 }

@@ -1,7 +1,7 @@
 // Buttons that change something. Each asks for confirmation, sends one POST and reports the result.
 
 import { $, api, refresh, session, toast } from './link.js';
-import { h, kindOf } from './view.js';
+import { h, kindOf, layout } from './view.js';
 
 const ACTION_TIMEOUT = 60000;
 
@@ -16,7 +16,7 @@ function workloadPath(w, action, more = {}) {
   return `/api/workloads/${encodeURIComponent(w.name)}/${action}?${new URLSearchParams({ namespace: w.namespace, kind: w.type, ...more })}`;
 }
 
-const describe = (w) => `${kindOf(w)} ${w.namespace}/${w.name}`;
+const describe = (w) => `${kindOf(w)} ${layout.oneNamespace ? '' : `${w.namespace}/`}${w.name}`;
 
 /** The actions that apply to a workload in its present state. */
 export function workloadActions(w, offersPause = true) {
@@ -32,7 +32,7 @@ export function workloadActions(w, offersPause = true) {
     cron ? act('run', 'Run', 'A run starts now, outside the schedule.', w.details?.parameters) : '',
     cron && w.details?.activeJobs > 0 ? stopRun(w) : '',
     w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
-    cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
+    cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its program is stopped, and then started again.'),
     suspended ? act('resume', cron ? 'Start schedule' : 'Start', cron ? 'Runs start on schedule again.' : 'It starts again.')
       : act('suspend', cron ? 'Stop schedule' : 'Stop', cron ? 'No scheduled or backfilled run starts until you start the schedule again.' : 'It is suspended: its program stops until you start it again.'),
     pause);
@@ -68,6 +68,16 @@ export function switchover(w, pod) {
   return button({ label: pod ? 'Switch to this pod' : 'Switch over', title: `Switch over ${describe(w)}${pod ? ` to ${pod}` : ''}`,
     effect: 'The holder stops and releases its lease. Then a standby starts under a new epoch.',
     path: workloadPath(w, 'switchover', pod ? { to: pod } : {}) });
+}
+
+/** Drains or resumes a server, and removes one that is down. */
+export function serverActions({ name, state, drainRequested }) {
+  const act = (order, label, effect) => button({ label, title: `${label} server ${name}`, effect, path: `/api/servers/${encodeURIComponent(name)}/${order}` });
+  const down = state === 'Stopped' || state === 'Unreachable';
+  return h('span', { class: 'acts' },
+    drainRequested ? act('resume', 'Resume', 'It may start programs again. Those that have moved stay where they are.')
+      : act('drain', 'Drain', 'It starts no program until you resume it. Its runs may finish, and its workers move if another server may run them.'),
+    down ? act('remove?confirmOff=true', 'Remove', 'First make sure that it is off. Its programs start on other servers, so if it is only cut off from the network, those without failover run twice at once.') : '');
 }
 
 /** Makes the leader hand over to this controller, or to any. */

@@ -6,7 +6,7 @@ import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
 import { followRuns, recentRuns } from './runs.js';
 import { pager, table } from './table.js';
-import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, withCode, workloadAddress, workloadState } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, layout, podState, sinceText, verdict, withCode, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -48,6 +48,7 @@ function messages({ lastError, healthy, details: { verdict: risk } }) {
 /** Each replica of a persistent set has a holder of its own. */
 function guard({ type, phase, recent, details: d }) {
   if (!d.guarded) return h('span', { class: 'note' }, 'unguarded');
+  if (layout.hostOnly) return [d.verdict?.nodes.length ? `on ${d.verdict.nodes.join(', ')}` : 'guarded', recent === 'failover' ? [', failed over ', sinceText(d.lastFailoverTime, 'ago')] : ''];
   const holders = (d.holder ?? '').split(',').filter(Boolean);
   const idle = type === 'cronjob' || ['Suspended', 'Completed'].includes(phase);
   const standbys = d.standbys ? `${d.standbys} standby${d.standbys === 1 ? '' : 's'}` : 'no standby';
@@ -85,13 +86,14 @@ function draw({ counts, namespaces, workloads, pods, events, orphanedPauses }, s
     ...[...new Set([...namespaces, query.get('namespace')].filter(Boolean))].map((name) => h('option', { value: name, 'data-key': name }, name))]);
   for (const name of MENUS) if ($(name).value !== (query.get(name) ?? '')) $(name).value = query.get(name) ?? '';
   $('guard').hidden = !counts.guarded && !query.get('guard');
+  $('namespace').hidden = layout.oneNamespace && !query.get('namespace');
   $('clear').hidden = !filtered;
   $('tally').textContent = `${filtered ? `${workloads.matches.toLocaleString('en')} of ` : ''}${counts.workloads.toLocaleString('en')}`;
   children($('workloads'), [
     table(WORKLOAD_COLUMNS.filter(({ applies }) => !applies || workloads.rows.some(applies)), workloads.rows, {
       caption: 'Workloads', key: workloadAddress, below: messages, sort: query.get('sort') || 'state',
       empty: counts.workloads ? 'No workload matches the filters.'
-        : 'No workloads yet. Add one under “workloads” in the config file, or apply a WorkloadProcess with kubectl.' }),
+        : `No workloads yet. Add one under “workloads” in the config file${layout.hostOnly ? '' : ', or apply a WorkloadProcess with kubectl'}.` }),
     pager(workloads, 'workloads')]);
   followRuns(workloads.rows);
   setText('pods-tally', counts.pods ? counts.pods.toLocaleString('en') : '');

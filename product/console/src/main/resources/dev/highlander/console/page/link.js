@@ -2,7 +2,7 @@
 // Pages poll rather than hold a stream, because a browser opens only six connections to a host: a seventh tab would hang.
 
 import { children } from './morph.js';
-import { ago, h, span } from './view.js';
+import { ago, h, layout, span } from './view.js';
 
 const MIN_INTERVAL = 1000;
 const MAX_INTERVAL = 5000;
@@ -95,13 +95,18 @@ function setClock(summary) {
   return summary;
 }
 
-function drawFrame({ controller, tenantPause }) {
+function drawFrame({ controller, tenantPause, hasServers, hostOnlyNamespaces }) {
+  layout.hostOnly = Boolean(hostOnlyNamespaces);
+  layout.oneNamespace = hostOnlyNamespaces?.length <= 1;
+  document.body.dataset.layout = layout.hostOnly ? 'host' : 'cluster';
+  $('servers-link').hidden = !hasServers;
   $('login').hidden = $('lost').hidden = true;
   $('main').hidden = $('raw').hidden = false;
   $('main').classList.remove('stale');
   $('leave').hidden = !session.guarded;
   showLink('live', 'live');
-  children($('where'), [h('span', {}, h('b', {}, controller.id)), h('span', {}, `tenant ${controller.tenant}`), h('span', {}, `cluster ${controller.cluster}`)]);
+  children($('where'), [h('span', {}, h('b', {}, controller.id)),
+    h('span', { class: 'cluster-only' }, `tenant ${controller.tenant}`), h('span', { class: 'cluster-only' }, `cluster ${controller.cluster}`)]);
   setText('paused', tenantPause ? `Tenant ${controller.tenant} is paused${pauseNote(tenantPause)}. Programs run on, but nothing is failed over, replaced or rolled out.` : '');
   setText('foot', `Highlander ${controller.version}`);
 }

@@ -1,4 +1,7 @@
-// Rendering helpers: pure functions from data to text and elements. They read no clock and send no request.
+// Rendering helpers: functions from data to text and elements. They read no clock and send no request.
+
+/** What the pages leave out, by the last poll: Kubernetes' objects if there are only host programs, and then also a sole namespace. */
+export const layout = { hostOnly: false, oneNamespace: false };
 
 /** Formats milliseconds in up to two units: "3 d 4 h", "12 s". */
 export function span(millis) {
@@ -70,7 +73,7 @@ export function workloadAddress({ type, namespace, name }) {
 }
 
 export function fullName({ namespace, name }) {
-  return h('span', { class: 'name' }, h('span', { class: 'ns' }, `${namespace}/`), h('wbr'), name);
+  return h('span', { class: 'name' }, layout.oneNamespace ? '' : [h('span', { class: 'ns' }, `${namespace}/`), h('wbr')], name);
 }
 
 /** A message whose commands stand in backticks, as the CLI prints it. */

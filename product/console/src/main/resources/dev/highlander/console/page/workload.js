@@ -8,7 +8,7 @@ import { children } from './morph.js';
 import { historyOf } from './runs.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
@@ -36,6 +36,8 @@ function draw(w) {
   children($('status'), [w.missing ? notFound(w.missing) : status(w)]);
   if (w.missing || !w.guarded) $('outage-panel').hidden = true;
   if (w.missing) return;
+  // A job's timeline repeats its runs, and an unguarded worker has no owners.
+  $('timeline-panel').hidden = layout.hostOnly && (type === 'cronjob' || !w.guarded);
   if (w.guarded) loadOutage();
   if (w.cron) followCron(w);
   drawTimeline();
@@ -88,7 +90,8 @@ function status(w) {
   return h('section', { class: 'leader', 'aria-labelledby': 'name' },
     h('p', { class: 'eyebrow' }, `${w.guarded ? 'guarded ' : ''}${kindOf(w)}`),
     h('h1', { id: 'name' }, fullName(w)),
-    h('div', { class: 'aside' }, workloadActions(w)),
+    h('div', { class: 'aside' }, workloadActions(w, w.guarded || !layout.hostOnly)),
+    command(w.spec),
     h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status' }, workloadState(w), ' ',
       w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
       w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
@@ -99,7 +102,7 @@ function status(w) {
     w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
     warnings(w),
     (w.lastExit?.exitCode || w.lastExit?.message) && !w.healthy ? lastExit(w.lastExit) : '',
-    h('dl', { class: 'facts' },
+    layout.hostOnly ? hostFacts(w) : h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),
       fact('Restarts', String(w.restarts)),
       w.details.lastFailoverTime ? lastFailover(w.details) : '',
@@ -113,6 +116,25 @@ function status(w) {
         { more: w.details.witnesses?.length ? `by ${w.details.witnesses.join(', ')}` : '' }) : '',
       fact('Ran twice?', verdict(w.timeline).answer, { bad: w.timeline.verdict === 'overlap',
         more: w.timeline.verdict === 'no-overlap' && w.timeline.knownSince ? ['in the last ', sinceText(w.timeline.knownSince, 'span')] : '' })));
+}
+
+/** What it runs, as a shell would take it; nothing if its image decides that. */
+function command({ command: program = [], args = [], script }) {
+  const quoted = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+  const text = script?.commands?.join('\n') ?? (program.length ? [...program, ...args].map(quoted).join(' ') : '');
+  return text ? h('pre', { class: 'text command', tabindex: 0, role: 'group', 'aria-label': 'Command' }, text) : '';
+}
+
+function hostFacts(w) {
+  const worker = w.type !== 'cronjob';
+  const server = (worker && w.pods.find((pod) => pod.role !== 'standby')?.node) || w.spec.server;
+  const facts = [
+    w.spec.user && fact('User', w.spec.user),
+    w.spec.workingDir && fact('Directory', w.spec.workingDir),
+    server && fact('Server', server),
+    worker && [fact('Last change', sinceText(w.lastTransition, 'ago')), fact('Restarts', String(w.restarts))],
+    w.details.lastFailoverTime && lastFailover(w.details)].filter(Boolean);
+  return facts.length ? h('dl', { class: 'facts' }, facts) : '';
 }
 
 /** A workload that is at risk gets one box, with the warnings that also ask for another node folded into it. */
@@ -136,7 +158,7 @@ function lastFailover(d) {
 
 function lastExit({ pod, exitCode, at, log, message }) {
   return h('div', { class: 'exit' },
-    h('p', { class: 'note' }, `Last exit: ${pod}${message ? `: ${message}` : ` with code ${exitCode}`}`, at ? [', ', sinceText(at, 'ago')] : ''),
+    h('p', { class: 'note' }, `Last exit${layout.hostOnly ? '' : `: ${pod}`}${message ? `: ${message}` : ` with code ${exitCode}`}`, at ? [', ', sinceText(at, 'ago')] : ''),
     log.length ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Last log lines' }, plainLog(log.slice(-EXIT_LINES).join('\n'))) : '');
 }
 
