@@ -3623,6 +3623,16 @@ spec:
                   maxLength: 1024
                   description: The directory in which the program starts; by default the image's, or the home of a host program's
                     account.
+                failover:
+                  type: boolean
+                  description: Lets a host program run on any live server of a shared store, and never on two at once. It
+                    is stopped when it cannot prove that it is the only copy.
+                server:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                  maxLength: 253
+                  description: The server of a host program. With `failover` it runs elsewhere while that server is away;
+                    otherwise it waits.
                 schedule:
                   type: string
                   pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\s]+([
@@ -3698,6 +3708,10 @@ spec:
                     maxLength: 65536
                   description: Variables of the main container that a manual run may set, with their defaults. Values are
                     never expanded, and are not secret.
+                notifyOnOutput:
+                  type: boolean
+                  description: Whether a successful run that has printed something is notified, as cron would mail it; false
+                    by default.
               description: The desired state.
             status:
               type: object

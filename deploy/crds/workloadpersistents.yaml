@@ -3620,6 +3620,16 @@ spec:
                   maxLength: 1024
                   description: The directory in which the program starts; by default the image's, or the home of a host program's
                     account.
+                failover:
+                  type: boolean
+                  description: Lets a host program run on any live server of a shared store, and never on two at once. It
+                    is stopped when it cannot prove that it is the only copy.
+                server:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                  maxLength: 253
+                  description: The server of a host program. With `failover` it runs elsewhere while that server is away;
+                    otherwise it waits.
                 replicas:
                   type: integer
                   format: int32

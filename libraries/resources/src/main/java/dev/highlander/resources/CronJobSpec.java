@@ -24,9 +24,19 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "Cron jobs of one namespace and tenant that name the same group never run at once. It needs concurrencyPolicy Forbid.", format = Format.NAME) Optional<String> concurrencyGroup,
         @Field(doc = "Delays each scheduled run by a fixed offset below this duration, which follows from the job's name. It must be shorter than the schedule's shortest interval.") Optional<Duration> jitter,
         @Field(doc = "A fixed pause between the attempts of a run. By default the pause starts at 10 s and doubles.") Optional<Duration> retryDelay,
-        @Field(doc = "Variables of the main container that a manual run may set, with their defaults. Values are never expanded, and are not secret.", names = Format.VARIABLE) Map<String, String> parameters)
+        @Field(doc = "Variables of the main container that a manual run may set, with their defaults. Values are never expanded, and are not secret.", names = Format.VARIABLE) Map<String, String> parameters,
+        @Field(doc = "Whether a successful run that has printed something is notified, as cron would mail it; false by default.") Optional<Boolean> notifyOnOutput)
         implements
             WorkloadSpec {
+    /** With the fields of version 0.7.0. */
+    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
+            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
+            Optional<String> concurrencyGroup, Optional<Duration> jitter, Optional<Duration> retryDelay,
+            Map<String, String> parameters) {
+        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, concurrencyGroup, jitter,
+                retryDelay, parameters, Optional.empty());
+    }
+
     /** With the fields of version 0.6.0. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
@@ -68,6 +78,6 @@ public record CronJobSpec(@Inline PodTemplate template,
 
     CronJobSpec with(PodTemplate otherTemplate, RunLimits otherLimits) {
         return new CronJobSpec(otherTemplate, schedule, timeZone, concurrencyPolicy, otherLimits, catchUpPolicy,
-                concurrencyGroup, jitter, retryDelay, parameters);
+                concurrencyGroup, jitter, retryDelay, parameters, notifyOnOutput);
     }
 }

@@ -53,7 +53,20 @@ public final class GuardRules {
      * Nor does a default apply to a host program, which a guard would turn into a container.
      */
     public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault) {
+        return resolve(spec, byDefault, false);
+    }
+
+    /**
+     * The same, where {@code singleServer} tells that the cluster is one {@code up} with a store of its own. A program
+     * with {@code failover} has a guard, unless there is nothing to exclude: on a single server, or under {@code Allow}.
+     */
+    public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault, boolean singleServer) {
         PodTemplate template = spec.template();
+        if (template.failsOver()) {
+            Guard options = template.guard().orElse(Guard.DEFAULT);
+            boolean needsLease = !singleServer && !allowsOverlap(spec);
+            return spec.with(template.withGuard(needsLease ? Optional.of(options) : Optional.empty()));
+        }
         if (template.guard().isPresent()) {
             return template.guard().get().optsOut() ? spec.with(template.withGuard(Optional.empty())) : spec;
         }
@@ -67,10 +80,10 @@ public final class GuardRules {
     /** What is wrong with a workload; nothing if it has no guard. */
     static List<Obstacle> of(WorkloadSpec spec) {
         PodTemplate template = spec.template();
-        if (template.guard().map(Guard::optsOut).orElse(true)) {
+        if (template.guard().map(Guard::optsOut).orElse(!template.failsOver())) {
             return List.of();
         }
-        Guard guard = template.guard().get();
+        Guard guard = template.guard().orElse(Guard.DEFAULT);
         List<Obstacle> obstacles = new ArrayList<>();
         if (!Guard.isValidLease(guard.leaseDuration())) {
             obstacles.add(new Obstacle("guard.leaseDuration", Spans.format(guard.leaseDuration()),
@@ -88,7 +101,7 @@ public final class GuardRules {
             obstacles.add(new Obstacle("replicas", Integer.toString(service.replicas()),
                     "expected 0 or 1 with a guard; for pods that wait, set `guard.standbys`"));
         }
-        if (spec instanceof CronJobSpec cron && cron.concurrencyPolicy() == ConcurrencyPolicy.Allow) {
+        if (allowsOverlap(spec) && !template.failsOver()) {
             obstacles.add(new Obstacle("concurrencyPolicy", "Allow",
                     "expected `Forbid` or `Replace` with a guard, which lets one run at a time"));
         }
@@ -98,6 +111,10 @@ public final class GuardRules {
                         .add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
         obstacles.addAll(ofPassive(template, guard.passive()));
         return obstacles;
+    }
+
+    private static boolean allowsOverlap(WorkloadSpec spec) {
+        return spec instanceof CronJobSpec cron && cron.concurrencyPolicy() == ConcurrencyPolicy.Allow;
     }
 
     private static List<Obstacle> ofPassive(PodTemplate template, List<String> passive) {

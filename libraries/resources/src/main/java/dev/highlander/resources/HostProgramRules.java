@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a workload without an image may contain, and its defaults. With a guard it is a container in both respects. */
+/** What a workload without an image may contain, and its defaults. A guard without {@code failover} makes it a container. */
 final class HostProgramRules {
+    private static final String HOST_ONLY = "only for a host program, which has no `image`; ";
     private static final String NO_MOUNTS = "a host program has no mounts of its own; use the machine's paths or `envFile`, or set `image` to run a container";
     private static final String ONE_COMMAND = "a host program is one command; use its script or another workload, or set `image` to run containers";
     private static final String CONTAINERS_ONLY = "a host program cannot have this; remove it, or set `image` to run a container";
@@ -25,10 +26,7 @@ final class HostProgramRules {
     static void check(WorkloadSpec spec, Refusals refusals) {
         PodTemplate template = spec.template();
         if (!template.isHostProgram()) {
-            template.user().ifPresent(user -> refusals.refuse("user", user,
-                    "only for a host program, which has no `image`; in a container, set `securityContext.runAsUser`"));
-            template.envFile().ifPresent(file -> refusals.refuse("envFile", file,
-                    "only for a host program, which has no `image`; in a container, use `envFrom`"));
+            checkContainer(spec, refusals);
             return;
         }
         String expectedImage = "expected an image here, or in the main container of `template`";
@@ -41,7 +39,8 @@ final class HostProgramRules {
                 refusals.refuse("user", template.user().get(),
                         "expected no `runAsUser` or `runAsNonRoot` beside it; remove one of the two");
             }
-            if (isPlainProcess(template)) {
+            checkServers(spec, refusals);
+            if (template.isPlainProcess()) {
                 checkPlainProcess(template, refusals);
             }
         }
@@ -49,7 +48,7 @@ final class HostProgramRules {
 
     /** The spec with the defaults of cron and supervisord: a run is not retried, and a process never gives up. */
     static WorkloadSpec withDefaults(WorkloadSpec spec, Value written, Origin origin) {
-        if (!isPlainProcess(spec.template())) {
+        if (!spec.template().isPlainProcess()) {
             return spec;
         }
         if (spec instanceof ProcessSpec process) {
@@ -57,7 +56,9 @@ final class HostProgramRules {
             boolean unset = origin instanceof Origin.CustomResource
                     ? process.maxRestarts() == Retries.DEFAULT_MAX_RESTARTS
                     : written.member("maxRestarts").isEmpty();
-            return unset ? new ProcessSpec(process.template(), -1, process.nodeLossPolicy()) : spec;
+            return unset
+                    ? new ProcessSpec(process.template(), -1, process.nodeLossPolicy(), process.startAtBoot())
+                    : spec;
         }
         if (spec instanceof CronJobSpec cron && cron.limits().backoffLimit().isEmpty()) {
             RunLimits limits = cron.limits();
@@ -68,8 +69,40 @@ final class HostProgramRules {
         return spec;
     }
 
-    private static boolean isPlainProcess(PodTemplate template) {
-        return template.isHostProgram() && template.guard().map(Guard::optsOut).orElse(true);
+    private static void checkContainer(WorkloadSpec spec, Refusals refusals) {
+        PodTemplate template = spec.template();
+        template.user().ifPresent(
+                user -> refusals.refuse("user", user, HOST_ONLY + "in a container, set `securityContext.runAsUser`"));
+        template.envFile()
+                .ifPresent(file -> refusals.refuse("envFile", file, HOST_ONLY + "in a container, use `envFrom`"));
+        template.server().ifPresent(
+                server -> refusals.refuse("server", server, HOST_ONLY + "for a container, use `nodeSelector`"));
+        if (template.failsOver()) {
+            refusals.refuse("failover", "true", HOST_ONLY + "for a container, write `guard: {}`");
+        }
+        if (startsAtBoot(spec)) {
+            refusals.refuse("startAtBoot", "true", HOST_ONLY + "remove one of the two");
+        }
+    }
+
+    private static void checkServers(WorkloadSpec spec, Refusals refusals) {
+        PodTemplate template = spec.template();
+        if (template.failsOver() && template.guard().filter(Guard::optsOut).isPresent()) {
+            refusals.refuse("guard.enabled", "false", "`failover` needs the guard; remove one of the two");
+        }
+        String nodeName = pod(template).getNodeName();
+        if (nodeName != null && (template.failsOver() || template.server().isPresent())) {
+            refusals.refuse("template.spec.nodeName", nodeName,
+                    "expected none beside `failover` or `server`; name the machine in `server`");
+        }
+        if (startsAtBoot(spec) && (template.failsOver() || !template.isPlainProcess())) {
+            refusals.refuse("startAtBoot", "true",
+                    "a boot is that of one machine; remove `failover` and `guard`, and name the machine in `server`");
+        }
+    }
+
+    private static boolean startsAtBoot(WorkloadSpec spec) {
+        return spec instanceof ProcessSpec process && process.startAtBoot().orElse(false);
     }
 
     private static boolean choosesUserById(PodTemplate template) {

@@ -52,7 +52,25 @@ public record PodTemplate(
         @Field(doc = "Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron runs always see the current content.") Optional<Boolean> restartOnChange,
         @Field(doc = "The account that a host program runs as; that of `highlander up` by default.", format = Format.USER) Optional<String> user,
         @Field(doc = "A file of a host program's variables, in the syntax of systemd's EnvironmentFile. It is read at each start, and `env` overrides it.", format = Format.ABSOLUTE_PATH) Optional<String> envFile,
-        @Field(doc = "The directory in which the program starts; by default the image's, or the home of a host program's account.", format = Format.ABSOLUTE_PATH) Optional<String> workingDir) {
+        @Field(doc = "The directory in which the program starts; by default the image's, or the home of a host program's account.", format = Format.ABSOLUTE_PATH) Optional<String> workingDir,
+        @Field(doc = "Lets a host program run on any live server of a shared store, and never on two at once. It is stopped when it cannot prove that it is the only copy.") Optional<Boolean> failover,
+        @Field(doc = "The server of a host program. With `failover` it runs elsewhere while that server is away; otherwise it waits.", format = Format.SUBDOMAIN) Optional<String> server) {
+
+    /** Without {@code failover} and {@code server}. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
+            List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars, Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName, List<PullSecret> imagePullSecrets, List<Toleration> tolerations,
+            Optional<Affinity> affinity, boolean suspend, Optional<PodTemplateSpec> template, Optional<Guard> guard,
+            Optional<Boolean> restartOnChange, Optional<String> user, Optional<String> envFile,
+            Optional<String> workingDir) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, guard, restartOnChange,
+                user, envFile, workingDir, Optional.empty(), Optional.empty());
+    }
 
     /** Without {@code user}, {@code envFile} and {@code workingDir}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
@@ -113,6 +131,16 @@ public record PodTemplate(
         return image.isEmpty() && mainContainer().map(Container::getImage).isEmpty();
     }
 
+    /** Whether it has {@code failover: true}, which only a host program can. */
+    public boolean failsOver() {
+        return failover.orElse(false);
+    }
+
+    /** Whether it is a host program that no {@code guard} turns into a container. */
+    public boolean isPlainProcess() {
+        return isHostProgram() && (failsOver() || guard.map(Guard::optsOut).orElse(true));
+    }
+
     /** Whether it says what to run, rather than leaving that to its image. */
     boolean hasCommand() {
         return script.isPresent() || !command.isEmpty()
@@ -144,7 +172,7 @@ public record PodTemplate(
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
                 serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard, restartOnChange,
-                user, envFile, workingDir);
+                user, envFile, workingDir, failover, server);
     }
 
     /** The same with another guard, or none. */
@@ -152,6 +180,6 @@ public record PodTemplate(
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
                 serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, other, restartOnChange,
-                user, envFile, workingDir);
+                user, envFile, workingDir, failover, server);
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.resources;
 
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Inline;
+import java.util.Optional;
 
 /**
  * The spec of a process, which runs as a single pod in the cluster.
@@ -11,9 +12,15 @@ import dev.highlander.resources.schema.Inline;
  */
 public record ProcessSpec(@Inline PodTemplate template,
         @Field(doc = "How many consecutive times a failed pod is replaced, also by a standby; -1 for no limit. Ten minutes without a failure reset the count. Restarts in place do not count. A host program has no limit by default.", byDefault = "5", min = -1, max = 1_000_000) int maxRestarts,
-        @Field(doc = "What happens when its node is unreachable: wait for the node, or replace the pod, which runs it twice if the node was only partitioned.", byDefault = "wait") NodeLossPolicy nodeLossPolicy)
+        @Field(doc = "What happens when its node is unreachable: wait for the node, or replace the pod, which runs it twice if the node was only partitioned.", byDefault = "wait") NodeLossPolicy nodeLossPolicy,
+        @Field(doc = "Whether a host program that has completed starts again after its server has rebooted, like cron's @reboot; false by default.") Optional<Boolean> startAtBoot)
         implements
             WorkloadSpec {
+
+    /** Without {@code startAtBoot}. */
+    public ProcessSpec(PodTemplate template, int maxRestarts, NodeLossPolicy nodeLossPolicy) {
+        this(template, maxRestarts, nodeLossPolicy, Optional.empty());
+    }
 
     /**
      * The configured restart policy. The default is {@link RestartPolicy#Never}, since the controller replaces a failed

@@ -20,6 +20,14 @@ class HostProgramRulesTest {
             SERVICE | command: [a]                                                       | image
             PROCESS | image: a, user: shop                                               | user
             PROCESS | image: a, envFile: /a                                              | envFile
+            PROCESS | image: a, failover: true                                           | failover
+            PROCESS | image: a, server: one                                              | server
+            PROCESS | image: a, startAtBoot: true                                        | startAtBoot
+            PROCESS | command: [a], server: One_1                                        | server
+            PROCESS | command: [a], failover: true, startAtBoot: true                    | startAtBoot
+            PROCESS | command: [a], failover: true, guard: {enabled: false}              | guard.enabled
+            PROCESS | command: [a], failover: true, guard: {}, secrets: [a]              | secrets
+            PROCESS | command: [a], server: a, template: {spec: {nodeName: b}}           | template.spec.nodeName
             PROCESS | command: [a], user: 33                                             | user
             PROCESS | command: [a], envFile: a.env                                       | envFile
             PROCESS | command: [a], user: shop, securityContext: {runAsUser: 1}          | user
@@ -51,6 +59,30 @@ class HostProgramRulesTest {
         CronJobSpec job = (CronJobSpec) read(WorkloadKind.CRON_JOB, "command: [a], schedule: '@daily'").orElseThrow();
         assertThat(job.limits().backoffLimit()).contains(0);
         assertThat(GuardRules.resolve(job, true).template().guard()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            concurrencyPolicy: Forbid   | false | 15
+            guard: {leaseDuration: 30s} | false | 30
+            guard: {leaseDuration: 30s} | true  | 0
+            concurrencyPolicy: Allow    | false | 0
+            """)
+    void failoverKeepsTheDefaultsAndHasALeaseWhereCopiesMustBeExcluded(String field, boolean singleServer,
+            long leaseSeconds) {
+        CronJobSpec job = (CronJobSpec) read(WorkloadKind.CRON_JOB,
+                "command: [a], schedule: '@daily', failover: true, " + field).orElseThrow();
+        assertThat(problems.list()).isEmpty();
+        assertThat(job.limits().backoffLimit()).contains(0);
+        assertThat(GuardRules.resolve(job, false, singleServer).template().guard()
+                .map(guard -> guard.leaseDuration().toSeconds()).orElse(0L)).isEqualTo(leaseSeconds);
+    }
+
+    @Test
+    void aGuardWithoutFailoverIsAcceptedWithAWarning() {
+        assertThat(read(WorkloadKind.PROCESS, "command: [a], guard: {}")).isPresent();
+        assertThat(problems.list()).singleElement().asString().contains("a container", "backoffLimit",
+                "failover: true");
     }
 
     private Optional<WorkloadSpec> read(WorkloadKind kind, String fields) {

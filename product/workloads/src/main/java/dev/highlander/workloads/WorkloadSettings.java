@@ -19,11 +19,18 @@ import java.time.Duration;
  * @param writeBound the longest that a write to the API server may take to happen; the ownership must last for it
  * @param guardImage the image that supplies guarded pods with their agent and gate
  * @param guard what applies to all guards
+ * @param singleServer whether the cluster is one {@code up} with a store of its own, where {@code failover} needs no lease
  */
 public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
-        Duration writeBound, String guardImage, GuardConfig guard) {
+        Duration writeBound, String guardImage, GuardConfig guard, boolean singleServer) {
     private static final int WORKERS = 16;
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(2);
+
+    /** For a cluster that may have several machines. */
+    public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
+            Duration writeBound, String guardImage, GuardConfig guard) {
+        this(identity, namespace, everyNamespace, workers, writeBound, guardImage, guard, false);
+    }
 
     /** Without settings for guards. */
     public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
@@ -47,12 +54,20 @@ public record WorkloadSettings(RenderIdentity identity, String namespace, boolea
 
     /** The same with another image for guards. */
     public WorkloadSettings withGuardImage(String image) {
-        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, image, guard);
+        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, image, guard,
+                singleServer);
     }
 
     /** The same with other settings for guards. */
     public WorkloadSettings withGuard(GuardConfig other) {
-        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, guardImage, other);
+        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, guardImage, other,
+                singleServer);
+    }
+
+    /** The same with another value of {@link #singleServer}. */
+    public WorkloadSettings withSingleServer(boolean single) {
+        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, guardImage, guard,
+                single);
     }
 
     /** Settings with sixteen workers and a bound of two seconds. */
@@ -67,6 +82,6 @@ public record WorkloadSettings(RenderIdentity identity, String namespace, boolea
     public WorkloadSettings within(Duration ttl) {
         Duration quarter = ttl.dividedBy(4);
         return new WorkloadSettings(identity, namespace, everyNamespace, workers,
-                quarter.compareTo(LONGEST_WRITE) < 0 ? quarter : LONGEST_WRITE, guardImage, guard);
+                quarter.compareTo(LONGEST_WRITE) < 0 ? quarter : LONGEST_WRITE, guardImage, guard, singleServer);
     }
 }

@@ -133,7 +133,8 @@ final class Running implements AutoCloseable {
                                     ? OwnershipStores.open(config, () -> client, time, clock)
                                     : OwnershipStores.inCluster(config, client, time, clock)));
             controller = Optional.of(closing.add("controller", RunningController.start(
-                    new RunningController.Place(client, true, store, cluster::trouble), config, time, clock, event -> {
+                    new RunningController.Place(client, true, store, cluster::trouble, !options.storage().isShared()),
+                    config, time, clock, event -> {
                         // A reload is printed by follow().
                         if (!event.reason().startsWith("Configuration")) {
                             events.print(event);

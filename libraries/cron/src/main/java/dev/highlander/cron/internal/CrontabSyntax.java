@@ -67,7 +67,7 @@ public final class CrontabSyntax {
         }
         if (first.startsWith("@")) {
             return switch (first) {
-                case "@reboot" -> "a schedule cannot follow reboots; declare a process, which starts with the cluster";
+                case "@reboot" -> "a schedule cannot follow reboots; declare a process with `startAtBoot: true`";
                 case "@every" ->
                     "expected an interval in hours, minutes and seconds, such as `@every 1h30m`; a day is `24h`";
                 default ->

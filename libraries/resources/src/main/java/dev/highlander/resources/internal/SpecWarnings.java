@@ -1,6 +1,7 @@
 package dev.highlander.resources.internal;
 
 import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.PersistentSpec;
@@ -56,6 +57,11 @@ public final class SpecWarnings {
 
     private void checkPod(PodTemplate pod) {
         pod.script().map(ScriptWarnings::of).ifPresent(warnings::addAll);
+        if (pod.isHostProgram() && !pod.isPlainProcess()) {
+            warn("guard", "makes this host program a container: it sees no other process, `systemctl` and mail do not"
+                    + " work, its background processes are killed, and the defaults are `backoffLimit: 6` and"
+                    + " `maxRestarts: 5`; add `failover: true` to keep it a plain process");
+        }
         checkAmounts("resources", pod.resources());
         pod.guard().flatMap(Guard::resources).ifPresent(amounts -> checkAmounts("guard.resources", amounts));
         for (int i = 0; i < pod.sidecars().size(); i++) {
@@ -69,6 +75,9 @@ public final class SpecWarnings {
 
     private void checkProcess(ProcessSpec process, boolean limitIsWritten) {
         checkNoService(process.template());
+        if (process.startAtBoot().orElse(false) && process.restartPolicy() == RestartPolicy.Always) {
+            warn("startAtBoot", "has no effect with `restartPolicy: Always`, which never completes; remove it");
+        }
         int limit = process.maxRestarts();
         if (limit < 0) {
             return;
@@ -93,6 +102,10 @@ public final class SpecWarnings {
         }
         if (cron.template().restartOnChange().orElse(false)) {
             warn("restartOnChange", "has no effect on a cron job, as each run reads the current ConfigMaps; remove it");
+        }
+        if (cron.template().failsOver() && cron.template().guard().isPresent()
+                && cron.concurrencyPolicy() == ConcurrencyPolicy.Allow) {
+            warn("guard", "has no effect with `concurrencyPolicy: Allow`, which needs no lease; remove one of the two");
         }
         cron.retryDelay().ifPresent(delay -> checkRetryDelay(delay, cron.limits()));
         if (Retries.areInPlace(cron)) {

@@ -77,9 +77,16 @@ public final class RunningController implements AutoCloseable {
      * @param alone whether its tenant is the only one in the cluster
      * @param store the lease store; the caller closes it
      * @param trouble a known problem of the cluster; must not block
+     * @param singleServer whether the cluster is one {@code up} with a store of its own
      */
     public record Place(KubernetesClient client, boolean alone, OwnershipStore store,
-            Supplier<Optional<String>> trouble) {}
+            Supplier<Optional<String>> trouble, boolean singleServer) {
+
+        /** In a cluster that may have several machines. */
+        public Place(KubernetesClient client, boolean alone, OwnershipStore store, Supplier<Optional<String>> trouble) {
+            this(client, alone, store, trouble, false);
+        }
+    }
 
     /**
      * Starts the controller and its console. After a failure, it closes the parts that have started.
@@ -113,7 +120,8 @@ public final class RunningController implements AutoCloseable {
         // The console starts after the components that notify it, so this listener is set later.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
         SingletonController controller = closing.add("controller", SingletonController.start(config,
-                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
+                place.alone() || config.allNamespaces(), place.singleServer(), place.client(), place.store(), time,
+                clock, metrics,
                 leadership, () -> changed.get().run(), warnings));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {

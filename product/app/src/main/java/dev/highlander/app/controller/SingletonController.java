@@ -79,17 +79,20 @@ public final class SingletonController implements AutoCloseable {
     public static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
             Consumer<String> announce, Runnable changed) {
-        return start(config, alone, client, store, time, clock, metrics, announce, changed, new WorkloadListener() {});
+        return start(config, alone, false, client, store, time, clock, metrics, announce, changed,
+                new WorkloadListener() {});
     }
 
-    static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
+    static SingletonController start(HighlanderConfig config, boolean alone, boolean singleServer,
+            KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
             Consumer<String> announce, Runnable changed, WorkloadListener warnings) {
         WorkloadSettings settings = WorkloadSettings.of(
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant(),
                         GuardStoreUrl.of(config, store)),
                 config.namespace(), alone)
-                .within(config.leader().lockTtl()).withGuardImage(GuardImage.of(config, client))
+                .withSingleServer(singleServer).within(config.leader().lockTtl())
+                .withGuardImage(GuardImage.of(config, client))
                 .withGuard(GuardImage.withArchitecture(config));
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());

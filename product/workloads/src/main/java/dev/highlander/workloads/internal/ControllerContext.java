@@ -133,7 +133,8 @@ public final class ControllerContext implements AutoCloseable {
         references = new ReferencedResources(client, settings, changed);
         desired = new DesiredStates(cache, references, overrides, memory, clock);
         desiredLater.complete(desired);
-        renderings = new RenderCache(settings.identity(), settings.guardImage(), settings.guard().byDefault(), memory);
+        renderings = new RenderCache(settings.identity(), settings.guardImage(), settings.guard().byDefault(),
+                settings.singleServer(), memory);
         predecessors = new Predecessors(cache, desired, renderings);
         records = new RecordStore(cache, settings.identity().tenant(), listener::recorded);
         runs = new RunStore(new ApiReader(client), cache, records);

@@ -83,6 +83,7 @@ class EveryFieldTest {
         EXAMPLES.put("jitter", "30s");
         EXAMPLES.put("retryDelay", "5m");
         EXAMPLES.put("parameters", "{REGION: eu}");
+        EXAMPLES.put("notifyOnOutput", "true");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }
@@ -96,7 +97,7 @@ class EveryFieldTest {
 
     /** These the controller itself follows; they restart nothing. A process that is suspended has no pod at all. */
     private static final Set<String> FOLLOWED = Set.of("maxRestarts", "nodeLossPolicy", "restartOnChange",
-            "process suspend");
+            "notifyOnOutput", "process suspend");
     /** Pods of services and sets are always started again. */
     private static final Set<String> WITHOUT_EFFECT = Set.of("service restartPolicy", "persistent restartPolicy");
 
@@ -185,7 +186,7 @@ class EveryFieldTest {
             }
         }
         // HostWorkloadsTest has the fields that cannot stand beside an image.
-        names.removeAll(Set.of("user", "envFile"));
+        names.removeAll(Set.of("user", "envFile", "failover", "server", "startAtBoot"));
         return names;
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.app.internal.importer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Value;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.render.Marks;
@@ -46,7 +47,7 @@ final class CronJobImporter {
             list.items().forEach(this::read);
         } else if (kind.equals("CronJob")) {
             try {
-                jobs.add(object.at(), metadata(object), spec(required(object, "spec")));
+                jobs.add(object.at(), WorkloadKind.CRON_JOB, metadata(object), spec(required(object, "spec")));
             } catch (NotImportable e) {
                 jobs.leaveOut(object.at(), e);
             }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.guard.internal.ImageConfig;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,6 +26,8 @@ import java.util.regex.Pattern;
 final class CrontabImporter {
     private static final Pattern VARIABLE = Pattern.compile("([\"']?)([^\\s=\"']+)\\1\\s*=\\s*(.*)", Pattern.DOTALL);
     static final Pattern SUBSTITUTION = Pattern.compile("\\$\\(([^()]*)\\)");
+    /** Cronie's option before a command, which mails the output only after a failure. */
+    private static final Pattern MAIL_ON_FAILURE = Pattern.compile("^-n\\s+");
     /** The JVM's name for a user ID without an account. */
     private static final String NO_ACCOUNT = "?";
     private static final int MAX_LINE_LENGTH = 8192;
@@ -47,8 +51,10 @@ final class CrontabImporter {
      *
      * @param image empty for host programs
      * @param timeZone empty for that of this machine
+     * @param server empty for none
      */
-    record Settings(Owner owner, Map<String, Account> accounts, String image, String timeZone) {
+    record Settings(Owner owner, Map<String, Account> accounts, String image, String timeZone, boolean failover,
+            String server) {
         boolean host() {
             return image.isEmpty();
         }
@@ -138,7 +144,9 @@ final class CrontabImporter {
             jobs.warn(at,
                     "CRON_TZ becomes `timeZone`; if your cron ignores it, as Debian's does, the jobs below will run at other times");
         } else if (name.equals("MAILTO") && !value.isEmpty()) {
-            jobs.warn(at, "MAILTO has no effect, as no mail is sent; set up `notifications` instead");
+            jobs.warn(at, settings.host()
+                    ? "MAILTO chooses no recipient; put `" + value + "` into the receiver that is shown below"
+                    : "MAILTO has no effect, as no mail is sent; set up `notifications` instead");
         } else if (name.equals("RANDOM_DELAY")) {
             jobs.warn(at, "RANDOM_DELAY has no effect; give the jobs below a `jitter`");
         }
@@ -153,8 +161,13 @@ final class CrontabImporter {
             throw new NotImportable("expected NAME=value, or five time fields or a macro, "
                     + (userColumn ? "a user, " : "") + "and a command, separated by spaces or tabs");
         }
-        CrontabSchedule schedule = CrontabSchedule.of(fields.subList(0, timeFields));
-        CrontabCommand command = command(at, fields.getLast());
+        Matcher mailOnFailure = MAIL_ON_FAILURE.matcher(fields.getLast());
+        boolean mailsOutput = !"".equals(variables.get("MAILTO"));
+        if (mailOnFailure.find()) {
+            mailsOutput = false;
+            jobs.warn(at, "`-n` is taken for cronie's option, and left out: only failed runs are notified");
+        }
+        CrontabCommand command = command(at, mailOnFailure.replaceFirst(""));
         String user = switch (settings.owner()) {
             case Owner.PerLine() -> fields.get(timeFields);
             case Owner.Named named -> named.user();
@@ -163,14 +176,23 @@ final class CrontabImporter {
                 yield caller.user();
             }
         };
-        ObjectNode spec = settings.host()
-                ? hostSpec(at, user, schedule, command)
-                : containerSpec(user, schedule, command);
-        jobs.add(at, spec.objectNode().put("name", unique(hostNames.getOrDefault(at.line(), command.name()))), spec);
+        if (settings.host() && fields.getFirst().equalsIgnoreCase("@reboot")) {
+            add(at, WorkloadKind.PROCESS, command, bootSpec(at, user, command));
+            return;
+        }
+        CrontabSchedule schedule = CrontabSchedule.of(fields.subList(0, timeFields));
+        add(at, WorkloadKind.CRON_JOB, command, settings.host()
+                ? hostSpec(at, user, schedule, command, mailsOutput)
+                : containerSpec(user, schedule, command));
         if (schedule.weekdays().isPresent()) {
             jobs.warn(at,
                     "both day fields must match, which no schedule can say; the script checks the weekday with GNU date, and its runs on other days succeed without the command");
         }
+    }
+
+    private void add(Location at, WorkloadKind kind, CrontabCommand command, ObjectNode spec) throws NotImportable {
+        String name = unique(hostNames.getOrDefault(at.line(), command.name()));
+        jobs.add(at, kind, spec.objectNode().put("name", name), spec);
     }
 
     private CrontabCommand command(Location at, String field) throws NotImportable {
@@ -200,8 +222,33 @@ final class CrontabImporter {
         }
     }
 
+    private ObjectNode hostSpec(Location at, String user, CrontabSchedule schedule, CrontabCommand command,
+            boolean mailsOutput) {
+        ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text());
+        if (!timeZone.isEmpty()) {
+            spec.put("timeZone", timeZone);
+        }
+        if (settings.failover()) {
+            spec.put("failover", true);
+        }
+        spec.setAll(hostProgram(at, user, command, schedule.weekdayCheck(effectiveTimeZone())));
+        if (mailsOutput) {
+            spec.put("notifyOnOutput", true);
+        }
+        return scheduledAsByCron(spec);
+    }
+
+    private ObjectNode bootSpec(Location at, String user, CrontabCommand command) {
+        jobs.warn(at, "@reboot becomes a process, which also starts at once when you add it. It leaves no daemon:"
+                + " what it has started is killed when it exits, so keep its program in the foreground");
+        if (settings.failover()) {
+            jobs.warn(at, "@reboot gets no `failover`, because it follows the boots of one machine, its `server`");
+        }
+        return hostProgram(at, user, command, Optional.empty()).put("startAtBoot", true).put("maxRestarts", 0);
+    }
+
     /** It names its user, or the jobs of an ordinary user would run as root under the unit. */
-    private ObjectNode hostSpec(Location at, String user, CrontabSchedule schedule, CrontabCommand command) {
+    private ObjectNode hostProgram(Location at, String user, CrontabCommand command, Optional<String> weekdayCheck) {
         Map<String, String> environment = new LinkedHashMap<>(variables);
         Account account = settings.accounts().get(user);
         if (user.equals(NO_ACCOUNT)) {
@@ -212,17 +259,17 @@ final class CrontabImporter {
         } else if (settings.owner() instanceof Owner.Caller caller && !caller.home().equals(account.home())) {
             environment.putIfAbsent("HOME", caller.home());
         }
-        ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text());
-        if (!timeZone.isEmpty()) {
-            spec.put("timeZone", timeZone);
+        ObjectNode spec = JsonNodeFactory.instance.objectNode();
+        if (!settings.server().isEmpty()) {
+            spec.put("server", settings.server());
         }
         if (!user.equals(NO_ACCOUNT)) {
             spec.put("user", user);
         }
-        HostJob job = new HostJob(schedule, command, environment);
-        job.addTo(spec, effectiveTimeZone());
+        HostJob job = new HostJob(command, environment);
+        job.addTo(spec, weekdayCheck);
         job.warnings().forEach(warning -> jobs.warn(at, warning));
-        return scheduledAsByCron(spec);
+        return spec;
     }
 
     private ObjectNode containerSpec(String user, CrontabSchedule schedule, CrontabCommand command)

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** One line of a crontab as a host program, which needs to say little: its defaults are cron's. */
-record HostJob(CrontabSchedule schedule, CrontabCommand command, Map<String, String> variables) {
+record HostJob(CrontabCommand command, Map<String, String> variables) {
     /** The same as the node gives to a host program. */
     private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     private static final String DEFAULT_SHELL = "/bin/sh";
@@ -25,8 +25,8 @@ record HostJob(CrontabSchedule schedule, CrontabCommand command, Map<String, Str
             "hash",
             "if", "read", "set", "source", "time", "trap", "type", "ulimit", "umask", "unset", "until", "while");
 
-    /** Adds directory, variables and command to a spec. {@code timeZone} is that of its schedule. */
-    void addTo(ObjectNode spec, String timeZone) {
+    /** Adds directory, variables and command to a spec. See {@link CrontabSchedule#weekdayCheck}. */
+    void addTo(ObjectNode spec, Optional<String> weekdayCheck) {
         Map<String, String> environment = new LinkedHashMap<>(variables);
         environment.keySet().removeAll(Set.of("CRON_TZ", "RANDOM_DELAY", "LOGNAME"));
         environment.remove("MAILTO", "");
@@ -38,7 +38,6 @@ record HostJob(CrontabSchedule schedule, CrontabCommand command, Map<String, Str
 
         String shell = variables.getOrDefault("SHELL", DEFAULT_SHELL);
         String text = command.text();
-        Optional<String> weekdayCheck = schedule.weekdayCheck(timeZone);
         if (weekdayCheck.isPresent() || !command.input().isEmpty()) {
             text = weekdayCheck.map(check -> "set -e; " + check + "; ").orElse("") + command.through(shell);
             shell = DEFAULT_SHELL;

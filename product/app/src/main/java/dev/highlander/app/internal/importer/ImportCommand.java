@@ -45,6 +45,20 @@ public final class ImportCommand implements Callable<Integer> {
               1. Comment out the imported lines in the crontab, on every machine that has them.
               2. Wait until the commands that cron has started have ended.
             """;
+    private static final String HOST_ADVICE = """
+
+            `up` must run as root, or as the jobs' user.
+            The umask is 022, whereas cron may give an ordinary user 002. If a job's files must be writable by their \
+            group, begin its command with `umask 002;`.""";
+    private static final String RECEIVER = """
+
+            Jobs whose output cron would mail have `notifyOnOutput`. Nothing is sent until the config file has a receiver:
+              notifications:
+                receivers:
+                  - name: ops
+                    format: mail
+                    includeOutput: true
+                    mail: {host: smtp.example.com, from: highlander@example.com, to: [ops@example.com]}""";
     private static final String CONTAINER_WARNING = """
 
             Warning: these jobs are containers. They see no other process or PID, their background processes are killed, their PATH \
@@ -68,6 +82,13 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--host", description = "Write a crontab's jobs as host programs, which run as under cron, on a machine with `highlander up`. Without it they are containers.")
     boolean host;
 
+    @Option(names = "--failover", description = "With --host: write `failover: true`, so that each job runs on any live server.")
+    boolean failover;
+
+    @Option(names = "--server", paramLabel = "NAME", description = "With --host: the server on which the jobs run, or which they prefer with --failover.")
+    @Nullable
+    String server;
+
     @Option(names = "--image", paramLabel = "IMAGE", description = "The image of a crontab's jobs, which the process runtime ignores. Default: debian:stable-slim.")
     String image = "debian:stable-slim";
 
@@ -89,6 +110,10 @@ public final class ImportCommand implements Callable<Integer> {
         check("--namespace", namespace, Format.NAME);
         check("--time-zone", timeZone, Format.TIME_ZONE);
         check("--image", image, Format.IMAGE);
+        check("--server", server, Format.SUBDOMAIN);
+        if (!host && (failover || server != null)) {
+            throw new UserError((failover ? "--failover" : "--server") + " is for host programs; add --host");
+        }
         if (host && isGiven("--image")) {
             throw new UserError("--host writes programs of this machine, and --image containers; use one or the other");
         }
@@ -119,7 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
             throw new UserError("the result cannot be written to standard output; check that the disk has room");
         }
         err.printf("Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(), jobs.leftOut(),
-                advice(manifests, form));
+                advice(manifests, form) + (jobs.notifiesOfOutput() ? RECEIVER : ""));
         return jobs.leftOut() == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -140,7 +165,8 @@ public final class ImportCommand implements Callable<Integer> {
     private void importCrontab(String text, ImportedJobs jobs) {
         new CrontabImporter(new CrontabImporter.Settings(owner(),
                 Account.parse(read(accounts.resolve("passwd")), read(accounts.resolve("group"))),
-                host ? "" : image, Objects.requireNonNullElse(timeZone, "")), jobs)
+                host ? "" : image, Objects.requireNonNullElse(timeZone, ""), failover,
+                Objects.requireNonNullElse(server, "")), jobs)
                 .read(name(file), text);
     }
 
@@ -179,7 +205,7 @@ public final class ImportCommand implements Callable<Integer> {
                     .formatted(start);
         }
         if (host) {
-            return FROM_CRON + "  3. " + start + "\n`up` must run as root, or as the jobs' user. No output is mailed.";
+            return FROM_CRON + "  3. " + start + HOST_ADVICE;
         }
         return FROM_CRON + "  3. " + start + "\n"
                 + (owner() instanceof Owner.Caller

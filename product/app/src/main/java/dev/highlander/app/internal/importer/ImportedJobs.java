@@ -32,28 +32,29 @@ final class ImportedJobs {
 
     private final Form form;
     private final Optional<String> defaultNamespace;
-    private final StringBuilder yaml = new StringBuilder();
+    private final StringBuilder cronJobs = new StringBuilder();
+    private final StringBuilder processes = new StringBuilder();
     private final Set<WorkloadKey> keys = new HashSet<>();
     private final Set<String> messages = new LinkedHashSet<>();
     /** The comments above the next job. */
     private final StringBuilder comments = new StringBuilder();
     private int leftOut;
+    private boolean notifiesOfOutput;
 
     ImportedJobs(Form form, Optional<String> defaultNamespace) {
         this.form = form;
         this.defaultNamespace = defaultNamespace;
-        if (form == Form.config) {
-            yaml.append("workloads:\n  cronJobs:\n");
-        }
     }
 
-    void add(Location at, ObjectNode metadata, ObjectNode spec) throws NotImportable {
+    void add(Location at, WorkloadKind kind, ObjectNode metadata, ObjectNode spec) throws NotImportable {
         defaultNamespace.filter(_ -> !metadata.has("namespace"))
                 .ifPresent(namespace -> metadata.put("namespace", namespace));
-        check(at, new WorkloadKey(WorkloadKind.CRON_JOB, metadata.path("namespace").asText("default"),
+        check(at, new WorkloadKey(kind, metadata.path("namespace").asText("default"),
                 metadata.path("name").asText()), spec);
         String origin = comments.isEmpty() ? "# from line " + at.line() + "\n" : comments.toString();
         comments.setLength(0);
+        notifiesOfOutput |= spec.has("notifyOnOutput");
+        StringBuilder yaml = kind == WorkloadKind.PROCESS ? processes : cronJobs;
         if (form == Form.config) {
             ObjectNode entry = metadata.deepCopy().retain("name", "namespace");
             if (entry.size() < metadata.size()) {
@@ -63,12 +64,12 @@ final class ImportedJobs {
             yaml.append((origin + listEntry(entry)).indent(2));
         } else {
             ObjectNode resource = spec.objectNode().put("apiVersion", CustomResources.GROUP + "/v1").put("kind",
-                    WorkloadKind.CRON_JOB.resourceKind());
+                    kind.resourceKind());
             resource.set("metadata", metadata);
             resource.set("spec", spec);
             yaml.append("---\n").append(origin).append(KubectlYaml.writeInOrder(resource));
         }
-        if (yaml.length() > MAX_CHARACTERS) {
+        if (cronJobs.length() + processes.length() > MAX_CHARACTERS) {
             throw new UserError(place(at) + ": the result grows past 1 MiB here; import the file in parts");
         }
     }
@@ -100,8 +101,16 @@ final class ImportedJobs {
         return List.copyOf(messages);
     }
 
+    boolean notifiesOfOutput() {
+        return notifiesOfOutput;
+    }
+
     String yaml() {
-        return yaml + comments.toString().indent(form == Form.config ? 2 : 0);
+        if (form == Form.resources) {
+            return String.join("", processes, cronJobs, comments);
+        }
+        return "workloads:\n" + (processes.isEmpty() ? "" : "  processes:\n" + processes)
+                + (cronJobs.isEmpty() ? "" : "  cronJobs:\n" + cronJobs) + comments.toString().indent(2);
     }
 
     /** An entry of a YAML list, with its {@code command} on one line. */

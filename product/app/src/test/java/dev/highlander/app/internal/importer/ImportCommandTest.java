@@ -253,6 +253,28 @@ class ImportCommandTest {
     }
 
     @Test
+    void outputIsNotifiedWhereCronWouldMailIt() throws IOException {
+        Result result = crontab("@daily a\n@daily -n b\nMAILTO=\n@daily c\nMAILTO=ops\n@daily d", "--host");
+        assertThat(result.yaml().findParents("notifyOnOutput")).extracting(job -> job.path("name").asText())
+                .containsExactly("a", "d");
+        assertThat(result.job(1).at("/command/2").asText()).isEqualTo("b");
+        assertThat(result.err).contains("tab:2: warning: `-n`", "umask");
+        String receiver = result.err.substring(result.err.indexOf("  notifications:")).indent(-2);
+        assertValid(new Result(0, result.out + receiver, ""));
+    }
+
+    @Test
+    void rebootBecomesAProcessOfOneServerWhileJobsFailOver() throws IOException {
+        Result result = crontab("@daily a\n@reboot b", "--host", "--failover", "--server", "one");
+        assertThat(result.job(0).toString()).contains("\"failover\":true,\"server\":\"one\"");
+        assertThat(result.yaml().at("/workloads/processes/0")).isEqualTo(new YAMLMapper().readTree(
+                "{name: b, server: one, user: backup, command: [/bin/sh, -c, b], startAtBoot: true, maxRestarts: 0}"));
+        assertThat(result.err).contains("starts at once", "no daemon");
+        assertValid(result);
+        assertThat(crontab("@daily a", "--failover").err).contains("add --host");
+    }
+
+    @Test
     void withoutHostOrAnImageItWarnsThatJobsAreContainers() throws IOException {
         assertThat(crontab("@daily true").err).contains("pass --host");
         assertThat(crontab("@daily true", "--image", "a").err).doesNotContain("--host");

@@ -21,14 +21,17 @@ public final class RenderCache {
     private final RenderIdentity identity;
     private final String guardImage;
     private final boolean guardByDefault;
+    private final boolean singleServer;
     private final Map<WorkloadKey, Entry> cache;
     private volatile boolean versionKnown;
     private volatile boolean modernCluster = true;
 
     private record Entry(Workload declared, Rendering rendering, ProcessWork work) {}
 
-    public RenderCache(RenderIdentity identity, String guardImage, boolean guardByDefault, WorkloadMemory memory) {
+    public RenderCache(RenderIdentity identity, String guardImage, boolean guardByDefault, boolean singleServer,
+            WorkloadMemory memory) {
         this.guardByDefault = guardByDefault;
+        this.singleServer = singleServer;
         this.cache = memory.newMap();
         this.guardImage = guardImage;
         this.identity = identity;
@@ -70,7 +73,8 @@ public final class RenderCache {
         if (entry == null || entry.declared != workload
                 || entry.rendering.safeguards().modernCluster() != modernCluster) {
             Workload resolved = new Workload(workload.key(), workload.origin(),
-                    workload.spec().map(spec -> GuardRules.resolve(spec, guardByDefault && modernCluster)),
+                    workload.spec()
+                            .map(spec -> GuardRules.resolve(spec, guardByDefault && modernCluster, singleServer)),
                     workload.reference());
             // A default must not make a workload depend on a registry.
             boolean readsImages = workload.spec().flatMap(spec -> spec.template().guard()).isPresent();
