@@ -28,6 +28,7 @@ public final class LogTail implements AutoCloseable {
     private static final int FIRST_BYTES = 64 * 1024;
     private static final int LAST_LINES = 200;
     private static final int MAX_LENGTH = 8192;
+ private static final String NO_OUTPUT = "the program wrote no output";
 
     private final Attempt attempt;
     private final String terminationMessage;
@@ -51,6 +52,12 @@ public final class LogTail implements AutoCloseable {
                 + "\n";
     }
 
+    /** Whether an attempt's stored output shows that it has printed something, or that its log could not be read. */
+    public static boolean mayHavePrinted(Attempt attempt) {
+        String output = attempt.output();
+        return !output.isEmpty() && !output.substring(output.indexOf(' ') + 1).equals("highlander: " + NO_OUTPUT + "\n");
+    }
+
     /** Whether an attempt's log is what the kubelet calls the previous one. */
     public static boolean isPrevious(Pod pod, Attempt attempt) {
         return Attempts.current(pod).filter(current -> !current.id().equals(attempt.id())).isPresent();
@@ -71,7 +78,7 @@ public final class LogTail implements AutoCloseable {
                 return output + note(attempt,
                         "the output is " + (output.isEmpty() ? "unavailable: " : "incomplete: ") + problem);
             }
-            return output.isEmpty() ? note(attempt, "the program wrote no output") : output;
+            return output.isEmpty() ? note(attempt, NO_OUTPUT) : output;
         }
     }
 

@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.guard.failover.lease.FailoverCause;
+import dev.highlander.workloads.internal.pipeline.apply.LogTail;
 import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;
 import dev.highlander.workloads.report.Timestamps;
 import java.time.Duration;
@@ -43,6 +44,7 @@ final class NoticeRules {
     private final List<Notice> pings = new ArrayList<>();
     private long recovered;
     private long flapped;
+ private OutputThrottle output;
 
     record Result(WorkloadMark mark, List<Notice> changes, List<Notice> pings) {}
 
@@ -54,6 +56,7 @@ final class NoticeRules {
         this.open = new ArrayList<>(mark.open());
         this.recovered = mark.recovered();
         this.flapped = mark.flapped();
+ this.output = mark.output();
     }
 
     /** Problems that had ended before notifications were {@code enabled}, or over a day ago, are not reported. */
@@ -65,7 +68,7 @@ final class NoticeRules {
     static Result apply(WorkloadMark mark, ServerProblem problem, @Nullable String cause, long now) {
         Observation seen = new Observation("", cause == null ? Health.HEALTHY : Health.UNHEALTHY,
                 requireNonNullElse(cause, ""), List.of(),
-                Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE);
+                Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE, false, "");
         NoticeRules rules = new NoticeRules(mark, seen, now, now);
         long since = rules.healthSince();
         if (cause != null && now - since >= problem.delay().toSeconds()) {
@@ -102,11 +105,11 @@ final class NoticeRules {
 
     private Result result(long since, long failover, List<Long> crashes) {
         long reported = changes.isEmpty() ? mark.reported() : now;
+ // Output is no problem that lasts, so it does not put off a reminder.
+ OutputThrottle throttled = output.release(now, changes::add);
         return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
                 open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),
-                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered,
-                flapped), changes,
-                pings);
+                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered, flapped, throttled), changes, pings);
     }
 
     private void checkSchedule() {
@@ -131,12 +134,25 @@ final class NoticeRules {
             }
             if (run.result() == RunResult.Succeeded) {
                 runSucceeded(notice);
+ checkOutput(run, notice.time());
                 if (!seen.missed().current() && seconds(run.startedAt()) > seen.missed().time()) {
                     resolve(notice.time(), notice.cause(), NoticeType.RunMissed);
                 }
             } else if (notice.time() >= horizon || run.equals(ended.getLast())) {
                 runFailed(notice);
             }
+        }
+    }
+
+    private void checkOutput(RecordedRun run, long time) {
+        if (!seen.notifyOnOutput() || time < horizon || run.attempts().isEmpty()) {
+            return;
+        }
+        Attempt last = run.attempts().getLast();
+        if (LogTail.mayHavePrinted(last)) {
+            String job = seen.workload().substring(seen.workload().indexOf('/') + 1);
+            output = output.add(Notice.of(NoticeType.RunOutput, seen.workload(), time,
+                    "run " + run.name() + " succeeded with output; see `highlander logs " + job + " --run " + run.name() + "`", last.output()));
         }
     }
 
@@ -251,11 +267,11 @@ final class NoticeRules {
     }
 
     private void raiseWithOutput(NoticeType type, long time, String cause) {
-        raise(Notice.of(type, seen.workload(), time, cause, isOpen(type) ? "" : seen.crashes().output().get()));
+        raise(Notice.of(type, seen.workload(), time, cause, isOpen(type) ? "" : seen.crashes().output().get()).on(seen.server()));
     }
 
     private void raise(NoticeType type, long time, String cause) {
-        raise(Notice.of(type, seen.workload(), time, cause, ""));
+        raise(Notice.of(type, seen.workload(), time, cause, "").on(seen.server()));
     }
 
     private void raise(Notice problem) {

@@ -10,9 +10,10 @@ import java.util.function.Supplier;
  *
  * @param cause why it is not healthy
  * @param runs oldest first; empty if they have not changed
+ * @param server where its pods are; empty if it has none, or they are on several
  */
 record Observation(String workload, Health health, String cause, List<RecordedRun> runs, Missed missed, Crashes crashes,
-        GuardStatus guard) {
+        GuardStatus guard, boolean notifyOnOutput, String server) {
     enum Health {
         HEALTHY, COMPLETED, SUSPENDED, UNHEALTHY, WAITING_FOR_GROUP, FAILOVER_BLOCKED, GAVE_UP, RUN_STUCK
     }

@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.workloads.report.Timestamps;
 import java.util.List;
@@ -15,9 +17,9 @@ import java.util.List;
  * @param flapped when a flapping cron job last failed; 0 if it is not flapping
  */
 record WorkloadMark(List<Notice> open, long reported, Observation.Health health, long healthSince, RunCursor runs,
-        long missed, long failover, List<Long> crashes, long recovered, long flapped) {
+        long missed, long failover, List<Long> crashes, long recovered, long flapped, @JsonSetter(nulls = Nulls.AS_EMPTY) OutputThrottle output) {
     static final WorkloadMark NONE = new WorkloadMark(List.of(), 0, Observation.Health.HEALTHY, 0,
-            new RunCursor(0, List.of()), 0, 0, List.of(), 0, 0);
+            new RunCursor(0, List.of()), 0, 0, List.of(), 0, 0, OutputThrottle.NONE);
 
     /** Runs can end in any order. Those that started before {@code start} are handled, and of the others those in {@code ended}. */
     record RunCursor(long start, List<String> ended) {

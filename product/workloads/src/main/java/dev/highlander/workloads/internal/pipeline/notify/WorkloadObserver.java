@@ -1,5 +1,9 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
@@ -92,7 +96,18 @@ public final class WorkloadObserver {
         }
         return new Observation(name(key), health(status, pods), cause(status), changed,
                 missed(key, mark, history),
-                cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard());
+                cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard(), notifiesOnOutput(key), server(pods, cron));
+    }
+
+    private boolean notifiesOnOutput(WorkloadKey key) {
+        return desired.declared(key).valid().flatMap(Workload::spec).orElse(null) instanceof CronJobSpec cron && cron.notifyOnOutput().orElse(false);
+    }
+
+    /** Of a cron job, only active runs count. */
+    private static String server(List<Pod> pods, boolean cron) {
+        List<String> nodes = pods.stream().filter(pod -> !cron || !new PodFacts(pod).ended())
+                .map(pod -> requireNonNullElse(pod.getSpec().getNodeName(), "")).distinct().toList();
+        return nodes.size() == 1 ? nodes.getFirst() : "";
     }
 
     private Observation.Missed missed(WorkloadKey key, WorkloadMark mark, RunHistory history) {

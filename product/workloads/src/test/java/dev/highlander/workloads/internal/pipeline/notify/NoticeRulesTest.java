@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
@@ -25,6 +26,7 @@ class NoticeRulesTest {
     private WorkloadMark mark = WorkloadMark.NONE;
     private Observation.Crashes crashes = Observation.Crashes.NONE;
     private GuardStatus guard = GuardStatus.NONE;
+ private boolean notifyOnOutput;
 
     @Test
     void aJobThatFailsEveryMinuteSendsOneMessageADayAndEveryPing() {
@@ -144,11 +146,41 @@ class NoticeRulesTest {
         assertThat(changes).hasSize(messages).allMatch(notice -> notice.type() == NoticeType.CrashLoop);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,broken,1", "false,broken,0", "true,highlander: the program wrote no output,0"})
+    void aSuccessIsReportedOnRequestIfItHasPrinted(boolean requested, String line, int messages) {
+        notifyOnOutput = requested;
+        succeedWith(line);
+
+        assertThat(after(5, Health.HEALTHY)).hasSize(messages).allMatch(NoticeType.RunOutput::equals);
+        assertThat(after(200_000, Health.HEALTHY)).as("no reminder or recovery").isEmpty();
+    }
+
+    @Test
+    void outputOfEveryMinuteIsSummarizedAndItsLastIsNotLost() {
+        notifyOnOutput = true;
+        for (int minute = 0; minute < 300; minute++) {
+            if (minute <= 60) {
+                succeedWith("broken " + minute);
+            }
+            after(60, Health.HEALTHY);
+        }
+
+        assertThat(changes).map(Notice::output).containsExactly("broken 0", "broken 55", "broken 60");
+        assertThat(changes.getLast().cause()).contains("; 5 runs have printed");
+    }
+
+    private void succeedWith(String line) {
+        String time = Instant.ofEpochSecond(now).toString();
+        runs.add(run(now, RunResult.Succeeded).withAttempts(List.of(new Attempt("id", "pod", "main", time, time,
+                RunResult.Succeeded, Attempt.Cause.ExitCode, 0, "", time + " " + line + "\n"))));
+    }
+
     private List<NoticeType> after(long seconds, Health health) {
         now += seconds;
         NoticeRules.Result result = NoticeRules.apply(mark,
                 new Observation("cronjob/default/a", health, "cause at " + now, runs,
-                        missed, crashes, guard),
+                        missed, crashes, guard, notifyOnOutput, ""),
                 Duration.ofMinutes(5), ENABLED, now);
         mark = result.mark();
         changes.addAll(result.changes());

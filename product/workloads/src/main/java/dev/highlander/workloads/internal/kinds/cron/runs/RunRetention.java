@@ -5,6 +5,7 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.apply.LogExcerpt;
+import dev.highlander.workloads.internal.pipeline.apply.LogTail;
 import dev.highlander.workloads.report.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -136,6 +137,8 @@ final class RunRetention {
         List<Attempt> ended = runs.stream().flatMap(run -> run.attempts().stream())
                 .filter(attempt -> attempt.result().hasEnded()).toList();
         List<Attempt> chosen = new ArrayList<>(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded));
+        // For notifyOnOutput: a silent success may follow before the notifier has looked.
+        chosen.addAll(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded && LogTail.mayHavePrinted(attempt)));
         chosen.addAll(last(FAILURES, ended, attempt -> attempt.result() != RunResult.Succeeded));
         for (RecordedRun run : notable) {
             chosen.addAll(last(1, run.attempts(), attempt -> attempt.result() == run.result()));
