@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 4b756e2256c2cfc01b2bf020e54594688416e36cb9f812f5557f48035d3b0ddb
+# c1f5a6fb96df1dfee0ec2e09bae0d339414a20a84e7f17d42c019bb2d1bc916b
 apiVersion: v1
 kind: Namespace
 metadata:

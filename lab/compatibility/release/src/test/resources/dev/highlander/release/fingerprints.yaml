@@ -66,6 +66,8 @@ workloads:
       name: whole-pod
       sidecars: [{name: writer, image: "side:1", command: [write]}, {name: proxy, image: "side:1", command: [proxy]}]
       guard: {passive: [proxy], prePull: true}
+    - &host {name: host, user: shop, envFile: /etc/shop.env, workingDir: /srv, script: {commands: [one, two]}, resources: {cpuLimit: 500m, memoryLimit: 1Gi}}
+    - {<<: *host, name: guarded-host, guard: {}}
   cronJobs:
     - {<<: *least, schedule: "* * * * *"}
     - {<<: *command, schedule: "@daily", suspend: true}
@@ -80,6 +82,8 @@ workloads:
       failedJobsHistoryLimit: 4
     - {<<: *command, name: catching-up, schedule: "@hourly", catchUpPolicy: All, guard: *guard}
     - {<<: *least, name: grouped, schedule: "@hourly", concurrencyGroup: database, jitter: 5m, script: {strict: true, commands: ["a | b"]}}
+    - {<<: *host, schedule: "@daily", backoffLimit: 2, retryDelay: 1m, parameters: {REGION: all}}
+    - {<<: *host, name: concurrent-host, schedule: "@daily", concurrencyPolicy: Allow}
   services:
     - {<<: *least, name: least-service, replicas: 1}
     - {<<: *command, name: command-service, replicas: 1, suspend: true}
