@@ -130,6 +130,12 @@ bool fuse_connect_all(void) {
     return all_killable;
 }
 
+void fuse_disconnect_all(void) {
+    for (int i = 0; i < connection_count; i++) {
+        fcntl(connections[i].fd, F_SETFL, O_NONBLOCK);
+    }
+}
+
 void fuse_reset(void) {
     char bytes[64];
     while (read(reader, bytes, sizeof bytes) > 0) {

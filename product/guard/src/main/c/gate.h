@@ -136,6 +136,8 @@ int fuse_open(int directory, const char *gate);
 void fuse_connect(pid_t target);
 // Connects every process of the program. Returns false if the gate may not signal one of them.
 bool fuse_connect_all(void);
+// Lets every connected process outlive the gate.
+void fuse_disconnect_all(void);
 // Forgets that it has blown, before a program starts.
 void fuse_reset(void);
 bool fuse_blow(int directory, const char *gate);
@@ -148,6 +150,8 @@ void fuse_restore_limit(void);
 void tree_open(void);
 // As PID 1 visits every other process, otherwise every descendant.
 void tree_visit(void (*visit)(pid_t pid));
+// The parent of a process; 0 if it is gone.
+pid_t tree_parent(pid_t pid);
 // The real user of a process; -1 if it is gone.
 uid_t tree_user(pid_t pid);
 // The name of a process, which may be a zombie.
@@ -174,6 +178,17 @@ struct program {
 pid_t program_fork(const struct program *program, int64_t epoch);
 void program_release(void);
 
+// host.c: a host program of `highlander up`, which has no namespace.
+
+enum host_kind { NOT_HOST, HOST_PROCESS, HOST_RUN };
+// Forks. The child returns, with a descriptor that closes when its parent dies. The parent stays above it as a subreaper.
+int host_fork_gate(int signals, int status_file);
+void host_signal_all(int signal);
+// A run's processes are its command's session and their live descendants. A daemon is none of them.
+void host_begin_run(pid_t command);
+void host_signal_run(int signal);
+bool host_run_has_processes(void);
+
 // options.c
 
 struct options {
@@ -182,6 +197,7 @@ struct options {
     centis grace;  // after a stop that the gate itself begins; 0 for no limit
     centis linger; // for other processes after the program's exit
     int stop_signal;
+    enum host_kind host;
     int parent; // a descriptor that closes when the gate's caller dies; -1 for none
     struct program program;
 };

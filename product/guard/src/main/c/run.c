@@ -83,7 +83,9 @@ static void stop_program(void) {
     if (options.grace > 0) {
         kill_at = earlier(kill_at, now() + options.grace);
     }
-    if (!child_ended && !(stop_signal_sent && options.program.container && is_terminating())) {
+    if (options.host == HOST_RUN) {
+        host_signal_run(options.stop_signal);
+    } else if (!child_ended && !(stop_signal_sent && options.program.container && is_terminating())) {
         tree_signal(child, options.stop_signal);
     }
 }
@@ -125,6 +127,9 @@ static void start_program(const struct grant *grant) {
     status.state = RUNNING;
     status.epoch = grant->epoch;
     status.started = now();
+    if (options.host == HOST_RUN) {
+        host_begin_run(child);
+    }
     fuse_connect(child);
     if (options.program.container) {
         fuse_connect(-child);
@@ -180,12 +185,29 @@ static bool may_miss_deadline(centis time) {
     return options.program.container && time + DELAY_FACTOR * longest_delay >= deadline && !watchdog_is_alive(options.grant);
 }
 
+static bool is_orderly_stop(void) {
+    return status.state == STOPPING && !(status.flags & FLAG_NOT_RENEWED);
+}
+
+// Whether the program goes on although its command has exited.
+static bool lingers(void) {
+    switch (options.host) {
+    case HOST_RUN:
+        return host_run_has_processes();
+    case HOST_PROCESS:
+        return is_orderly_stop();
+    case NOT_HOST:
+        break;
+    }
+    return options.linger > 0;
+}
+
 static void enforce_deadlines(centis time) {
     struct pollfd fuse = {.fd = sources[FUSE].fd, .events = POLLIN};
     if (time >= deadline || may_miss_deadline(time) || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
         lose_lease(true);
         finished = true;
-    } else if (time >= kill_at || (child_ended && (no_children || options.linger == 0))) {
+    } else if (time >= kill_at || (child_ended && (no_children || !lingers()))) {
         finished = true;
     } else if (time >= deadline - options.warning) {
         lose_lease(true);
@@ -202,7 +224,7 @@ static void reap(void) {
         }
         bool is_program = ended.si_pid == child && !child_ended;
         if (is_program && options.program.container && !options.program.pid_namespace && ended.si_code == CLD_EXITED
-            && ended.si_status != 0) {
+            && ended.si_status != 0 && options.host == NOT_HOST) {
             is_init = init_recognize(child);
         }
         int wait_status;
@@ -212,6 +234,9 @@ static void reap(void) {
             bool interrupted = signalled_at >= 0 || WIFSIGNALED(wait_status);
             if (options.linger > 0) {
                 kill_at = earlier(kill_at, now() + (interrupted ? earlier(options.linger, LINGER_AFTER_SIGNAL) : options.linger));
+            }
+            if (options.host == HOST_PROCESS && is_orderly_stop() && !finished) {
+                host_signal_all(options.stop_signal);
             }
         }
     }
@@ -235,6 +260,11 @@ static void handle_signal(const struct signalfd_siginfo *received) {
     bool from_kernel = received->ssi_code > 0; // about the gate's own children, or from a terminal that also tells the program
     bool ends_by_convention = number == SIGTERM || number == SIGINT || number == SIGQUIT;
     if ((from_kernel && (child != 0 || !ends_by_convention)) || (pid_t)received->ssi_pid == getpid()) {
+        return;
+    }
+    if (options.host != NOT_HOST && child != 0 && ends_by_convention) {
+        signalled_at = now();
+        stop_program();
         return;
     }
     // A sender outside the PID namespace has no number in it.
@@ -284,8 +314,13 @@ static void handle_events(void) {
     reap();
 }
 
+// Whether a runtime ends all of the program's processes when the gate exits.
+static bool ends_with_gate(void) {
+    return options.program.container && options.host == NOT_HOST;
+}
+
 static centis tick(void) {
-    centis usual = earlier(options.warning / 2 + 1, options.program.container ? LONGEST_TICK : LOCAL_TICK);
+    centis usual = earlier(options.warning / 2 + 1, ends_with_gate() ? LONGEST_TICK : LOCAL_TICK);
     return deadline - now() < 5 * options.warning ? earlier(usual, OVERDUE_TICK) : usual;
 }
 
@@ -337,7 +372,7 @@ static bool any_process_left(void) {
 
 // Returns whether all are gone. In a container the gate may give up, because its exit ends the container.
 static bool kill_program(void) {
-    centis give_up_at = options.program.container ? now() + KILL_TIMEOUT : NEVER;
+    centis give_up_at = ends_with_gate() ? now() + KILL_TIMEOUT : NEVER;
     set_flag(FLAG_LINGERING, false);
     set_flag(FLAG_LEFTOVERS, child_ended && any_process_left());
     status.state = STOPPING;
@@ -369,11 +404,21 @@ static void dismiss_probes(void) {
     }
 }
 
+// The daemons that a run has started stay, unless it has lost its lease or its reaper. Returns whether the run is over with that.
+static bool release_daemons(void) {
+    if (options.host != HOST_RUN || lease_lost != NULL || sources[PARENT].revents != 0 || host_run_has_processes()) {
+        return false;
+    }
+    fuse_disconnect_all();
+    set_flag(FLAG_LINGERING, false);
+    return true;
+}
+
 static int finish(void) {
     bool terminating = is_terminating(), ended_by_itself = child_ended && lease_lost == NULL && !terminating;
     set_flag(FLAG_TERMINATING, terminating);
     set_flag(FLAG_FAILED, check_failed || (ended_by_itself && code != 0));
-    if (child == 0 || kill_program()) {
+    if (child == 0 || release_daemons() || kill_program()) {
         status.state = ended_by_itself && code == 0 && !check_failed ? COMPLETED : DONE;
     }
     report();
@@ -429,12 +474,16 @@ int run_main(int argc, char **argv) {
     remove_previous_fuse();
     sources[TIMER].fd = timer_open();
     sources[WAKE].fd = fifo_create(options.status.directory, WAKE_FIFO, 0666, O_RDWR);
-    sources[FUSE].fd = fuse_open(options.status.directory, status.id);
     for (int i = 0; i < SOURCES; i++) {
         sources[i].events = POLLIN;
     }
     notify_fifo = fifo_create(options.status.directory, NOTIFY_FIFO, 0666, O_RDWR);
     status_file = status_create(options.status, &status);
+    if (options.host != NOT_HOST) {
+        sources[PARENT].fd = host_fork_gate(sources[SIGNALS].fd, status_file);
+    }
+    // After that fork, because the fuse blows only when its last write end is closed.
+    sources[FUSE].fd = fuse_open(options.status.directory, status.id);
     report();
     supervise();
     return finish();

@@ -108,11 +108,20 @@ void tree_visit(void (*visit)(pid_t pid)) {
     }
 }
 
-uid_t tree_user(pid_t pid) {
+// The first number after a label in /proc/PID/status.
+static int64_t status_number(pid_t pid, const char *label, int64_t if_gone) {
     char path[32], text[512];
     snprintf(path, sizeof path, "%d/status", pid);
-    const char *line = read_file(proc, path, text, sizeof text) > 0 ? strstr(text, "\nUid:") : NULL;
-    return line == NULL ? (uid_t)-1 : (uid_t)strtoul(line + strlen("\nUid:"), NULL, 10);
+    const char *line = read_file(proc, path, text, sizeof text) > 0 ? strstr(text, label) : NULL;
+    return line == NULL ? if_gone : strtoll(line + strlen(label), NULL, 10);
+}
+
+pid_t tree_parent(pid_t pid) {
+    return (pid_t)status_number(pid, "\nPPid:", 0);
+}
+
+uid_t tree_user(pid_t pid) {
+    return (uid_t)status_number(pid, "\nUid:", -1);
 }
 
 bool tree_name(pid_t pid, char *name, size_t size) {

@@ -39,6 +39,11 @@ abstract class GateContract {
     /** Ignores SIGTERM, and leaves a child that has a session and an environment of its own. */
     static final String STUBBORN = "trap '' TERM; echo $$ >main; (env -i setsid sh -c 'echo $$ >next; mv next orphan; exec sleep 1000' &); while :; do sleep 1; done";
     static final String IDLE = ": >started; while :; do sleep 0.05; done";
+    /** Starts a daemon, which ends with the test's folder, and copies the file {@code ping} to {@code pong}. */
+    private static final String DAEMON = "setsid -f sh -c 'echo $$ >daemon; while [ -e daemon ] && ! cp ping pong; do sleep 0.05; done' 2>/dev/null;"
+            + " until [ -s daemon ]; do sleep 0.01; done; ";
+    /** After SIGTERM it needs the file {@code go} to finish. */
+    private static final String SLOW_WORKER = "sh -c 'trap \": >signalled; until [ -e go ]; do sleep 0.05; done; : >saved; exit\" TERM; " + IDLE + "'";
 
     final GateRig rig;
 
@@ -72,6 +77,59 @@ abstract class GateContract {
         // A failure prints only the lines that differ, not the whole environment twice.
         assertThat(rig.folder.resolve("plain")).hasContent(guardedReport.replace("HIGHLANDER_EPOCH=42\n", ""));
         assertThat(rig.status(State.DONE).flags()).containsExactly(Flag.FAILED);
+    }
+
+    @Test
+    void aHostRunKeepsItsLeaseUntilItsSessionIsEmptyAndLeavesItsDaemon() throws Exception {
+        Process reaper = rig.runningOnHost("run", DAEMON + "until [ -e go ]; do sleep 0.05; done & : >started");
+        rig.status(status -> status.flags().contains(Flag.LINGERING));
+        assertThat(rig.statusAfter(50).state()).isEqualTo(State.RUNNING);
+
+        Files.createFile(rig.folder.resolve("go"));
+        assertThat(reaper.waitFor()).isZero();
+        assertThat(rig.status(GateStatus::ended).state()).isEqualTo(State.COMPLETED);
+        Files.createFile(rig.folder.resolve("ping"));
+        rig.awaitFile("pong");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"process", "run"})
+    void aHostProgramBehindAShellGetsTheStopSignalAndItsTime(String kind) throws Exception {
+        Process reaper = rig.runningOnHost(kind, DAEMON + "setsid -w " + SLOW_WORKER + "; : >next");
+        signal(reaper.pid(), "TERM");
+        rig.awaitFile("signalled");
+        assertThat(rig.statusAfter(30).state()).isEqualTo(State.STOPPING);
+
+        Files.createFile(rig.folder.resolve("go"));
+        assertThat(reaper.waitFor()).isEqualTo(143);
+        assertThat(rig.folder.resolve("saved")).exists();
+        assertThat(rig.folder.resolve("next")).doesNotExist();
+        assertThat(rig.hasEnded("daemon")).isEqualTo(kind.equals("process"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lease", "gate", "reaper"})
+    void aHostRunsDaemonIsDeadBeforeTheAgentLearnsOfALoss(String lost) throws Exception {
+        Process reaper = rig.runningOnHost("run", DAEMON + IDLE);
+        switch (lost) {
+            case "lease" -> rig.grant(2, HOUR);
+            case "gate" -> signal(reaper.children().findFirst().orElseThrow().pid(), "KILL");
+            default -> signal(reaper.pid(), "KILL");
+        }
+        rig.status(status -> status.ended() || status.liveness() == GateStatus.Liveness.DEAD);
+        assertThat(rig.hasEnded("daemon")).isTrue();
+    }
+
+    @Test
+    void aHostProgramsGateCountsAsAliveUntilItsReaperHasFinished() throws Exception {
+        Process reaper = rig.runningOnHost("process", "echo $PPID >gate.pid; " + IDLE);
+        signal(reaper.pid(), "STOP");
+        signal(Long.parseLong(rig.read("gate.pid")), "KILL");
+        eventually().until(() -> rig.hasEnded("gate.pid"));
+        assertThat(rig.files.status().orElseThrow().liveness()).isEqualTo(GateStatus.Liveness.ALIVE);
+
+        signal(reaper.pid(), "CONT");
+        assertThat(reaper.waitFor()).isEqualTo(137);
     }
 
     @Test

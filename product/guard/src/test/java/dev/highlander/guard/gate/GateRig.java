@@ -55,6 +55,16 @@ final class GateRig implements AutoCloseable {
         return gate;
     }
 
+    /** Like {@link #running}, for a host program, whose kind is {@code process} or {@code run}. Returns the gate's reaper. */
+    Process runningOnHost(String kind, String script) throws IOException {
+        List<String> command = container(script);
+        command.add(command.indexOf("--"), "--host-" + kind);
+        Process reaper = start(command);
+        grant(1, HOUR);
+        awaitFile("started");
+        return reaper;
+    }
+
     Process probe(String kind, String... action) throws IOException {
         return start(words(List.of(tools.program().toString(), "probe", files.statusFile().toString(), kind, "0", "30"),
                 List.of(action)));
