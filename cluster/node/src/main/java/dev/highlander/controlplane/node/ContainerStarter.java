@@ -149,12 +149,13 @@ final class ContainerStarter {
     private Launch resolve(Pod pod, Action.Start start, PodState work)
             throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
         Container container = start.container();
+        var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         if (HostProgram.of(pod.getSpec(), container).filter(host -> host.mode().isPlainProcess()).isPresent()) {
-            return Launches.launch(pod, start, Environment.of(container, volumes.fields(pod), references), List.of(),
+            Environment own = Environment.of(container, volumes.fields(pod), references);
+            return Launches.launch(pod, start, own, Volumes.mounts(pod, container, made, own),
                     Optional.empty(), home, Optional.empty());
         }
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
-        var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         return Launches.launch(pod, start, environment,
                 mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
                 companion(pod, container), home, runtime.imageUser(Launches.image(container, List.of())));

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds the runtime's {@link Launch} from a container's spec and its resolved environment and mounts. Pure. */
 final class Launches {
     private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    private static final String GUARD_MOUNTS = "/.highlander/";
 
     private Launches() {}
 
@@ -88,7 +89,8 @@ final class Launches {
             throw new StartRefused("CreateContainerConfigError", "the pod of a host program needs hostNetwork: true");
         }
         Console console = AgentStreams.console(container);
-        boolean mounts = container.getVolumeMounts() != null && !container.getVolumeMounts().isEmpty();
+        boolean mounts = container.getVolumeMounts() != null && container.getVolumeMounts().stream()
+.anyMatch(mount -> !(HostProgram.failsOver(pod.getSpec()) && mount.getMountPath().startsWith(GUARD_MOUNTS)));
         if (host.mode().isPlainProcess()
                 && (mounts || console.input() || console.terminal() || rights(container).readOnlyRoot())) {
             throw new StartRefused("CreateContainerConfigError",

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.internal.HostProgram;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -244,6 +246,9 @@ final class NodeStatusReporter {
         labels.put("kubernetes.io/arch", MachineFacts.architecture());
         if (runtime.runsHostPrograms()) {
             labels.put(HostProgram.NODE_LABEL, "true");
+            if (!runtime.lacks().contains(Lack.USERS)) {
+                labels.put(HostProgram.FAILOVER_NODE_LABEL, "true");
+            }
         }
         return labels;
     }
@@ -251,11 +256,13 @@ final class NodeStatusReporter {
     private boolean holdsLabels(Node node) {
         Map<String, String> held = node.getMetadata().getLabels();
         return held != null && held.entrySet().containsAll(labels().entrySet())
-                && held.containsKey(HostProgram.NODE_LABEL) == labels().containsKey(HostProgram.NODE_LABEL);
+                && Stream.of(HostProgram.NODE_LABEL, HostProgram.FAILOVER_NODE_LABEL)
+.allMatch(label -> held.containsKey(label) == labels().containsKey(label));
     }
 
     private Node withLabels(Node node) {
-        return new NodeBuilder(node).editMetadata().removeFromLabels(HostProgram.NODE_LABEL).addToLabels(labels())
+        return new NodeBuilder(node).editMetadata().removeFromLabels(HostProgram.NODE_LABEL)
+.removeFromLabels(HostProgram.FAILOVER_NODE_LABEL).addToLabels(labels())
                 .endMetadata().build();
     }
 }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public record HostProgram(Mode mode, String user, String envFile) {
     /** Has the value {@code true} on the nodes that can run host programs. */
     public static final String NODE_LABEL = "highlander.plexobject.io/host-programs";
+    /** Has the value {@code true} on the nodes that can run a plain process below the guard's gate, which takes root. */
+    public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
     /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
     public static final Duration STARTED_AFTER = Duration.ofSeconds(10);
 
@@ -44,7 +46,7 @@ public record HostProgram(Mode mode, String user, String envFile) {
         EXCLUSIVE_RUN,
         /** They stay, as under cron. */
         CONCURRENT_RUN,
-        /** A guarded program, which needs the namespaces of a container. They are killed. */
+        /** A program with a guard and without {@code failover}, which is a container. They are killed. */
         CONTAINER;
 
         public boolean isPlainProcess() {
@@ -71,6 +73,11 @@ public record HostProgram(Mode mode, String user, String envFile) {
     /** Whether a pod needs a node that runs host programs. */
     public static boolean isIn(@Nullable PodSpec pod) {
         return pod != null && pod.getNodeSelector() != null && pod.getNodeSelector().containsKey(NODE_LABEL);
+    }
+
+    /** Whether a pod's program has {@code failover} among several servers. */
+    public static boolean failsOver(PodSpec pod) {
+        return isIn(pod) && pod.getNodeSelector().containsKey(FAILOVER_NODE_LABEL);
     }
 
     /** Whether a pod's program has this mode. */

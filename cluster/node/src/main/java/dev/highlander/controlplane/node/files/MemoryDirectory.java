@@ -20,7 +20,7 @@ public final class MemoryDirectory {
     /** Finds the directory, or creates it: also after a reboot has emptied the memory. */
     public static Path open(Path volumes) throws IOException {
         Path link = volumes.resolve(LINK);
-        if (!Files.isDirectory(link)) {
+        if (!isOurs(link)) {
             if (!Files.isWritable(MEMORY)) {
                 throw new IOException("an emptyDir with medium Memory needs a writable " + MEMORY);
             }
@@ -39,12 +39,19 @@ public final class MemoryDirectory {
     /** Deletes the directory, if there is one. */
     public static void delete(Path volumes) throws IOException {
         Path link = volumes.resolve(LINK);
-        if (Files.isSymbolicLink(link)) {
-            Path target = Files.readSymbolicLink(link);
-            if (MEMORY.equals(target.getParent()) && String.valueOf(target.getFileName()).startsWith(PREFIX)
-                    && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-                FileTree.delete(target);
-            }
+        if (isOurs(link)) {
+            FileTree.delete(Files.readSymbolicLink(link));
         }
+    }
+
+    /** After a reboot any user can create a directory of the former name, and could then replace the gate that root runs from it. */
+    private static boolean isOurs(Path link) throws IOException {
+        if (!Files.isSymbolicLink(link)) {
+            return false;
+        }
+        Path target = Files.readSymbolicLink(link);
+        return MEMORY.equals(target.getParent()) && String.valueOf(target.getFileName()).startsWith(PREFIX)
+                && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
+                && Files.getOwner(target, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
     }
 }

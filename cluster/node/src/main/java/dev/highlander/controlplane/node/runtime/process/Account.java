@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param groups all its groups, including {@code gid}
  */
 record Account(String name, long uid, long gid, String home, List<Long> groups) {
-    private static final String LOOKUP = "entry=$(getent passwd -- \"$0\") && printf '%s\\n' \"$entry\" && exec id -G -- \"${entry%%:*}\"";
+    private static final String LOOKUP = "entry=$(getent passwd \"$0\") && printf '%s\\n' \"$entry\" && exec id -G -- \"${entry%%:*}\"";
     private static final Pattern RESULT = Pattern
             .compile("([^:]+):[^:]*:([0-9]{1,10}):([0-9]{1,10}):.*:([^:]*):[^:]*\n([0-9][0-9 ]*)\n");
     /** The exit codes for an unknown key, and for a machine without {@code getent}. */
@@ -27,6 +27,10 @@ record Account(String name, long uid, long gid, String home, List<Long> groups) 
      * @throws IOException if the lookup fails, as when a directory server does not respond
      */
     static Optional<Account> find(String key) throws IOException, InterruptedException {
+        // It would be an option, and musl's getent takes "--" for a name.
+        if (key.startsWith("-")) {
+            return Optional.empty();
+        }
         ProgramResult result = Machine.run(List.of("sh", "-c", LOOKUP, key));
         if (NOT_FOUND.contains(result.exitCode()) && result.output().isEmpty()) {
             return Optional.empty();

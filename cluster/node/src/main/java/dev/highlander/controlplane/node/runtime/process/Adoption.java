@@ -15,7 +15,9 @@ record Adoption(Machine machine, PodDirectories directories, Supervision supervi
         int running = 0;
         for (List<AttemptDirectory> attempts : directories.attempts(pod).values()) {
             for (AttemptDirectory directory : attempts) {
-                if (!directory.ended() && adopt(directory)) {
+                if (directory.ended()) {
+                    directory.deleteSecrets(); // 0.7.0 kept them
+                } else if (adopt(directory)) {
                     running++;
                 }
             }

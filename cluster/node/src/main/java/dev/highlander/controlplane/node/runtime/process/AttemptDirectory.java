@@ -12,9 +12,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,16 +32,20 @@ import org.slf4j.LoggerFactory;
  *     complete.
  * <li>{@code reads, terminal}: written with them; markers for stdin and a TTY.
  * <li>{@code host, unconfined}: written with them; a plain process's mode, and the marker of a run without a cgroup.
+ * <li>{@code command, environment, cgroups, user, gate, pod-ip}: written with them; what a plain process has instead of
+ *     {@code init, launch, enter}. See {@link HostLauncher}.
  * <li>{@code output}: the FIFO for a plain process's output.
  * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
  *     "void" if an agent has ensured that the attempt never runs.
  * <li>{@code pid}: the main process's PID and start time.
+ * <li>{@code program-pid}: the same of a host program below a gate, which is then the main process.
  * <li>{@code stdin, stdin.end}: FIFOs for the container's input and for signalling EOF.
  * <li>{@code stdout, stderr}: the raw output, which the agent converts into {@code log/}.
  * <li>{@code problem}: the launch script's error if the command could not run; otherwise empty.
  * <li>{@code stopping}: the agent has sent SIGTERM. For a host program's run, it lists the sessions that must end.
  * <li>{@code interrupted}: a shutdown has sent SIGTERM to the supervisor.
- * <li>{@code exit}: the exit code, from the supervisor.
+ * <li>{@code exit}: the exit code, which the supervisor writes over the blanks that the file has from the start.
+ * <li>{@code signalled}: what was left of a stopped host process after its command has got SIGTERM.
  * <li>{@code ended}: the final state, written atomically by the agent once no process is left.
  * </ul>
  *
@@ -64,6 +70,24 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     Path file(String name) {
         return path.resolve(name);
+    }
+
+    /** Creates a file that only its owner can read. */
+    void create(String name, String text) throws IOException {
+        Files.createFile(file(name), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file(name), text);
+    }
+
+    /** Allocates the space for the exit code, so that it can be recorded on a full disk. */
+    void reserveExitCode() throws IOException {
+        create("exit", " ".repeat("255 end\n".length()));
+    }
+
+    /** Deletes the files with the variables and the command line, which only a running attempt needs. */
+    void deleteSecrets() throws IOException {
+        for (String name : List.of("environment", "command", "enter", "launch")) {
+            Files.deleteIfExists(file(name));
+        }
     }
 
     /** Makes sure that no supervisor will ever run this attempt; false when one already owns it. */
@@ -108,6 +132,15 @@ record AttemptDirectory(Attempt attempt, Path path) {
         return Files.exists(file("unconfined"));
     }
 
+    /** Whether it is a plain process below the guard's gate. */
+    boolean gated() {
+        return Files.exists(file("gate"));
+    }
+
+    boolean interrupted() {
+        return Files.exists(file("interrupted"));
+    }
+
     boolean stopping() {
         return Files.exists(file("stopping"));
     }
@@ -141,7 +174,16 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     Optional<MainProcess> mainProcess() throws IOException {
-        String[] words = read("pid").orElse("").strip().split(" ", -1);
+        return process("pid");
+    }
+
+    /** The command of a host program that its gate has started. */
+    Optional<MainProcess> gatedProgram() throws IOException {
+        return process("program-pid");
+    }
+
+    private Optional<MainProcess> process(String name) throws IOException {
+        String[] words = read(name).orElse("").strip().split(" ", -1);
         return words.length == 3 && words[2].equals("end")
                 ? Optional.of(new MainProcess(number(words[0]), number(words[1])))
                 : Optional.empty();

@@ -4,20 +4,13 @@ import static dev.highlander.controlplane.node.runtime.process.LaunchScript.quot
 
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Mount;
-import dev.highlander.controlplane.node.runtime.Rights;
-import dev.highlander.controlplane.node.runtime.RunAs;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Generates an attempt's script {@code enter}, which sets user, directory and environment, and execs its arguments. It
+ * Generates a container's script {@code enter}, which sets user, directory and environment, and execs its arguments. It
  * uses the file descriptors that {@link LaunchScript} describes. Pure.
  *
  * <p>The script starts as the node's user. A variable such as {@code LD_PRELOAD} must not take effect before the change
@@ -27,7 +20,6 @@ final class EnterScript {
     /** The variable that overrides the exit code for a command that cannot run, which is otherwise 126 or 127. */
     static final String REFUSED = "HIGHLANDER_REFUSED";
 
-    private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final String FAIL = "fail() { echo \"$1\" >&8; exit \"${" + REFUSED + ":-$2}\"; }\n";
     private static final String CHECK_COMMAND = """
             case $1 in
@@ -51,7 +43,7 @@ final class EnterScript {
         // Unset the shell's own variables first, so that the program's definitions below win.
         asUser.append("unset PWD OLDPWD SHLVL _\n");
 
-        // Only env can set a variable whose name the shell rejects.
+        // Only env can set a variable that the shell rejects or keeps for itself.
         StringBuilder oddNames = new StringBuilder();
         StringBuilder carriers = new StringBuilder();
         int count = 0;
@@ -60,7 +52,7 @@ final class EnterScript {
             carriers.append(' ').append(carrier);
             asNode.append("export ").append(carrier).append('=').append(quote(variable.getValue())).append('\n');
             String assignment = quote(variable.getKey()) + "=\"$" + carrier + "\" ";
-            if (SHELL_NAME.matcher(variable.getKey()).matches()) {
+            if (ShellVariables.canExport(variable.getKey())) {
                 asUser.append("export ").append(assignment).append('\n');
             } else {
                 oddNames.append(assignment);
@@ -73,24 +65,13 @@ final class EnterScript {
         }
         asUser.append("unset ").append(REFUSED).append(carriers).append("\necho ok >&3\nexec \"$@\" 3>&- 8>&- 9<&-\n");
 
-        List<String> setpriv = dropPrivileges(launch, isolation, machine);
+        List<String> setpriv = Privileges.drop(launch, isolation, machine);
         if (setpriv.isEmpty()) {
             return asNode.append(asUser).toString();
         }
         asNode.append("exec");
         setpriv.forEach(word -> asNode.append(' ').append(quote(word)));
         return asNode.append(" sh -c ").append(quote(FAIL + asUser)).append(" sh \"$@\" 9<&-\n").toString();
-    }
-
-    /** The command prefix that changes to a user whom {@link LaunchResolver} has resolved; empty for the node's own. */
-    static List<String> changeUser(RunAs runAs, Machine machine) {
-        if (!runAs.changesIdentity()) {
-            return List.of();
-        }
-        String groups = runAs.groups().stream().map(String::valueOf).collect(Collectors.joining(","));
-        return List.of(machine.tools().setpriv(), "--reuid=" + runAs.uid().orElseThrow(),
-                "--regid=" + runAs.gid().orElseThrow(),
-                groups.isEmpty() ? "--clear-groups" : "--groups=" + groups);
     }
 
     private static String changeDirectory(Launch launch, Path directory) {
@@ -118,37 +99,5 @@ final class EnterScript {
             variables.put(GuardLinks.VARIABLE, new GuardLinks(directory).root().toString());
         }
         return variables;
-    }
-
-    /** The command prefix that changes user and capabilities; empty if nothing changes. */
-    private static List<String> dropPrivileges(Launch launch, Isolation isolation, Machine machine) {
-        List<String> options = new ArrayList<>();
-        if (isolation.ownUser()) {
-            // These capabilities were needed for mounting.
-            options.addAll(List.of("--inh-caps=-all", "--ambient-caps=-all"));
-        }
-        if (machine.root() && !machine.tools().setpriv().isEmpty() && !launch.rights().dropped().isEmpty()) {
-            options.addAll(List.of("--bounding-set=" + capabilities(launch.rights()), "--inh-caps=-all"));
-        }
-        if (launch.runAs().noNewPrivileges()) {
-            options.add("--no-new-privs");
-        }
-        List<String> words = new ArrayList<>(changeUser(launch.runAs(), machine));
-        if (words.isEmpty() && !options.isEmpty()) {
-            words.add(machine.tools().setpriv());
-        }
-        words.addAll(options);
-        return words;
-    }
-
-    /** Formats the dropped and then the added capabilities for setpriv. */
-    private static String capabilities(Rights rights) {
-        return Stream.concat(rights.dropped().stream().map(name -> "-" + capability(name)),
-                rights.added().stream().map(name -> "+" + capability(name))).collect(Collectors.joining(","));
-    }
-
-    private static String capability(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        return lower.startsWith("cap_") ? lower.substring(4) : lower;
     }
 }

@@ -1,15 +1,18 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.reconcile.internal.HostProgram;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
- * Lets guarded pods run on a machine that allows no private mounts.
+ * Lets the guard work without private mounts: for a host program, and on a machine that allows none.
  *
  * <p>The guard expects its volumes below {@code /.highlander}. Here each attempt gets a directory of symbolic links instead, and the paths in its
  * command, probes and hooks are changed to that directory. The agent and the installer find it in {@link #VARIABLE}.
@@ -22,6 +25,9 @@ final class GuardLinks {
     private static final String GRANT = "agent";
     private static final String STATUS = "gate";
     private static final List<String> RUN_GATE = List.of(MOUNT_ROOT + TOOLS + "/highlander-gate", "run");
+    private static final List<String> PROBE = List.of(RUN_GATE.getFirst(), "probe", MOUNT_ROOT + STATUS + "/status");
+    /** The index of a probe's action, after its kind, delay and timeout; see probe.c. */
+    private static final int ACTION = 6;
 
     private final Path root;
 
@@ -41,12 +47,13 @@ final class GuardLinks {
         return Files.isDirectory(root);
     }
 
-    void create(List<Mount> mounts) throws IOException {
+    /** {@code ofAgent} is the isolation of the agent's container, which must find the same status file. */
+    void create(List<Mount> mounts, Isolation ofAgent) throws IOException {
         Files.createDirectory(root);
         for (Mount mount : mounts) {
             if (belongsToGuard(mount)) {
                 String name = mount.target().substring(MOUNT_ROOT.length());
-                link(root.resolve(name), name.equals(STATUS) ? createStatusDirectory(mount, mounts) : mount.source());
+                link(root.resolve(name), name.equals(STATUS) ? createStatusDirectory(mount, mounts, ofAgent) : mount.source());
             }
         }
     }
@@ -65,6 +72,31 @@ final class GuardLinks {
         return words;
     }
 
+    /** Turns a container's gate and its options into the gate of a host program, up to and including the {@code --}. */
+    List<String> hostGate(List<String> gate, HostProgram.Mode mode) throws StartRefused {
+        if (Collections.indexOfSubList(gate, RUN_GATE) != 0) {
+            throw new StartRefused("CreateContainerConfigError",
+                    "the command of a host program with a lease must begin with " + String.join(" ", RUN_GATE));
+        }
+        List<String> words = new ArrayList<>(relocate(gate));
+        words.addAll(List.of(mode.isRun() ? "--host-run" : "--host-process", "--"));
+        return words;
+    }
+
+    /** Whether a command is the gate's wrapper around a probe or hook of this container. */
+    static boolean isProbe(List<String> command) {
+        return Collections.indexOfSubList(command, PROBE) == 0;
+    }
+
+    /** The wrapper runs as root, to read the gate's files. The command that it wraps gets the prefix {@code asUser}. */
+    List<String> hostProbe(List<String> probe, List<String> asUser) {
+        List<String> words = new ArrayList<>(relocate(probe));
+        if (words.size() > ACTION && words.get(ACTION).equals("exec")) {
+            words.addAll(ACTION + 1, asUser);
+        }
+        return words;
+    }
+
     private static boolean belongsToGuard(Mount mount) {
         return mount.target().startsWith(MOUNT_ROOT)
                 && mount.target().substring(MOUNT_ROOT.length()).matches("[a-z-]+");
@@ -73,12 +105,13 @@ final class GuardLinks {
     /**
      * From its status directory, the gate opens {@code ../bin} and {@code ../agent}, which the kernel resolves beside a link's target. Beside the
      * volume, those names may belong to other volumes. So the status directory lies one level down in its volume, with the two links next to it.
+     * An agent with mounts reads the volume itself. Its gate is then that of a host program, whose pod has no other volumes.
      */
-    private static Path createStatusDirectory(Mount status, List<Mount> mounts) throws IOException {
+    private static Path createStatusDirectory(Mount status, List<Mount> mounts, Isolation ofAgent) throws IOException {
         Path source = status.source();
         boolean isSubPath = !source.endsWith(status.volume());
-        Path directory = Files.createDirectories(
-                isSubPath ? source.resolveSibling(STATUS).resolve(source.getFileName()) : source.resolve(STATUS));
+        Path nested = isSubPath ? source.resolveSibling(STATUS).resolve(source.getFileName()) : source.resolve(STATUS);
+        Path directory = ofAgent.mounts() ? source : Files.createDirectories(nested);
         for (Mount mount : mounts) {
             for (String name : List.of(TOOLS, GRANT)) {
                 if (mount.target().equals(MOUNT_ROOT + name)) {

@@ -97,7 +97,7 @@ record LaunchResolver(Machine machine) {
         variables.put("LOGNAME", account.name());
         if (!host.envFile().isEmpty()) {
             variables.putAll(
-                    EnvFile.read(Path.of(host.envFile()), account.name(), EnterScript.changeUser(runAs, machine)));
+                    EnvFile.read(Path.of(host.envFile()), account.name(), Privileges.changeUser(runAs, machine)));
         }
         return variables;
     }

@@ -7,7 +7,6 @@ import dev.highlander.controlplane.node.logs.LogStream;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Console;
-import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.Execution;
@@ -19,7 +18,6 @@ import dev.highlander.controlplane.node.runtime.PodNetwork;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
-import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
 import java.io.IOException;
@@ -30,17 +28,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,15 +63,14 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Machine machine;
     private final InstantSource clock;
     private final PodDirectories directories;
-    private final HostRuns runs = new HostRuns(this::announce);
+    private final HostStops hostStops;
     private final Supervision supervision;
     private final AttemptWatch watch;
     private final Launcher launcher;
-    private final Path programs;
+    private final CommandResolver commands;
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
-    /** The records on the disk, which never change. Each start looks through all of them. */
-    private final Map<PodUid, PodRecord> records = new ConcurrentHashMap<>();
+    private final PodRecords records;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
     private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange,
@@ -86,13 +78,15 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.machine = machine;
         this.clock = clock;
         this.directories = new PodDirectories(directory);
-        this.supervision = new Supervision(machine, clock, runs, this::onSettled);
+        this.records = new PodRecords(directories);
+        this.hostStops = new HostStops(machine, records, clock, this::announce);
+        this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision);
         this.launcher = new Launcher(machine, directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
         this.podRange = podRange;
-        this.programs = programs(directory).toAbsolutePath();
+        this.commands = new CommandResolver(programs(directory).toAbsolutePath());
     }
 
     /**
@@ -174,7 +168,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public List<Long> remainingProcesses(PodUid pod) {
-        return runs.remaining(pod);
+        return hostStops.remaining(pod);
     }
 
     @Override
@@ -184,47 +178,22 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public PodRecord open(PodRecord pod) throws IOException {
-        PodRecord stored = directories.folders().open(pod);
-        records.put(stored.uid(), stored);
-        return stored;
+        return records.open(pod);
     }
 
     @Override
     public Optional<ObservedPod> observe(PodUid pod) throws IOException {
-        Optional<PodRecord> record = directories.folders().record(pod);
-        if (record.isEmpty()) {
-            return Optional.empty();
-        }
-        Map<String, ContainerHistory> containers = new TreeMap<>();
-        for (var container : directories.attempts(pod).entrySet()) {
-            List<AttemptDirectory> attempts = container.getValue();
-            Optional<ContainerState.Exited> previous = attempts.size() > 1
-                    && attempts.get(attempts.size() - 2).state() instanceof ContainerState.Exited exited
-                            ? Optional.of(exited)
-                            : Optional.empty();
-            containers.put(container.getKey(), new ContainerHistory(attempts.getLast().state(), previous));
-        }
-        return Optional.of(new ObservedPod(record.get(), containers));
+        return records.observe(pod);
     }
 
     @Override
     public Collection<ObservedPod> list() throws IOException {
-        List<ObservedPod> pods = new ArrayList<>();
-        for (PodUid uid : directories.folders().list()) {
-            observe(uid).ifPresent(pods::add);
-        }
-        return pods;
+        return records.list();
     }
 
     @Override
     public Collection<ObservedPod> list(String namespace, String name) throws IOException {
-        List<ObservedPod> pods = new ArrayList<>();
-        for (PodRecord record : records.values()) {
-            if (record.namespace().equals(namespace) && record.name().equals(name)) {
-                observe(record.uid()).ifPresent(pods::add);
-            }
-        }
-        return pods;
+        return records.list(namespace, name);
     }
 
     @Override
@@ -258,7 +227,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void start(Launch asked) throws StartRefused, IOException, InterruptedException {
-        Launch launch = withCommand(asked);
+        Launch launch = commands.resolve(asked);
         Attempt attempt = launch.attempt();
         List<AttemptDirectory> before = directories.attempts(attempt.pod()).getOrDefault(attempt.container(),
                 List.of());
@@ -278,32 +247,6 @@ public final class ProcessRuntime implements ContainerRuntime {
         if (!launcher.spawn(directory, launch)) {
             abandon(directory, output);
         }
-    }
-
-    /** There is no image with a default command, so only an interactive container gets one: a shell. */
-    private Launch withCommand(Launch launch) throws StartRefused {
-        Program program = launch.program();
-        List<String> words = program.words();
-        if (!words.isEmpty()) {
-            return words.getFirst().matches("[a-z-]+") && Files.isExecutable(programs.resolve(words.getFirst()))
-                    ? withWords(launch,
-                            Stream.concat(Stream.of(programs.resolve(words.getFirst()).toString()),
-                                    words.stream().skip(1)).toList())
-                    : launch;
-        }
-        if (!launch.console().input() || !launch.console().terminal()) {
-            throw new StartRefused("ErrImageNeverPull",
-                    "the process runtime runs commands of this machine and pulls no image; set command of container "
-                            + launch.attempt().container());
-        }
-        return withWords(launch, List.of("sh"));
-    }
-
-    private static Launch withWords(Launch launch, List<String> words) {
-        Program program = launch.program();
-        return launch.with(
-                new Program(program.image(), words, List.of(), program.environment(), program.workingDirectory()),
-                launch.runAs());
     }
 
     /** Handles a supervisor that did not report "ok": either nothing ran, or it has already exited. */
@@ -339,7 +282,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public boolean wasInterrupted(Attempt attempt) {
-        return Files.exists(directories.attempt(attempt).file("interrupted"));
+        return directories.attempt(attempt).interrupted();
     }
 
     @Override
@@ -414,19 +357,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public Optional<Stats> stats(Attempt attempt) throws IOException {
         AttemptDirectory directory = directories.attempt(attempt);
-        Optional<AttemptDirectory.Claim> claim = directory.claim();
-        if (claim.isEmpty() || directory.ended() || !supervision.supervised(directory)) {
+        if (directory.claim().isEmpty() || directory.ended() || !supervision.supervised(directory)) {
             return Optional.empty();
         }
-        Collection<ProcStat> tree = ProcessTree.find(directory, claim.get(), machine.cgroups().processes(attempt))
-                .stream()
-                .filter(directory.supervising(claim.get()).negate())
-                .toList();
-        long pages = tree.stream().mapToLong(ProcStat::pages).sum();
-        long ticks = tree.stream().mapToLong(ProcStat::cpuTicks).sum();
-        // Linux reports 100 ticks a second and 4 KiB pages on every machine that Highlander is built for.
-        return Optional.of(new Stats(machine.cgroups().cpuNanos(attempt).orElse(ticks * 10_000_000),
-                machine.cgroups().memory(attempt).orElse(pages * 4096), tree.size()));
+        return Optional.of(ProcessStats.of(directory, machine.cgroups()));
     }
 
     @Override
@@ -441,8 +375,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
         machine.cgroups().removeAll(pod);
         networks.release(pod);
-        directories.folders().delete(pod);
-        records.remove(pod);
+        records.delete(pod);
     }
 
     @Override
@@ -483,9 +416,9 @@ public final class ProcessRuntime implements ContainerRuntime {
         directories.folders().deleteDoomed();
         Adoption adoption = new Adoption(machine, directories, supervision, watch);
         for (PodUid uid : directories.folders().list()) {
+            boolean recorded = records.load(uid);
             int adopted = adoption.adopt(uid);
-            directories.folders().record(uid).ifPresent(record -> records.put(uid, record));
-            if (!records.containsKey(uid)) {
+            if (!recorded) {
                 remove(uid); // no record was written, so nothing was started
             } else if (adopted > 0) {
                 log.info("adopted pod {}: containers={}", uid, adopted);

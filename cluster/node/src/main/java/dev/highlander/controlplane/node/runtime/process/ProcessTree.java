@@ -44,6 +44,16 @@ final class ProcessTree {
         return found;
     }
 
+    /** The live processes of an attempt, without the supervisor and its relay. */
+    static List<ProcStat> ofProgram(AttemptDirectory directory, Cgroups cgroups) throws IOException {
+        AttemptDirectory.Claim claim = directory.claim().orElse(null);
+        if (claim == null) {
+            return List.of();
+        }
+        return find(directory, claim, cgroups.processes(directory.attempt())).stream()
+                .filter(directory.supervising(claim).negate()).toList();
+    }
+
     /** The live processes of sessions, with their live descendants. */
     static Set<ProcStat> inSessions(Collection<AttemptDirectory.Session> sessions) throws IOException {
         List<ProcStat> all = ProcStat.all();

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops attempts and finalizes those that have exited. An attempt is finalized when all its processes are dead, all its
- * output is in the log, and its result is written. Only then may the next one start. {@link HostRuns} tells which processes
- * belong to a host program's run.
+ * output is in the log, and its result is written. Only then may the next one start. {@link HostStops} has the rules for
+ * host programs.
  */
 final class Supervision {
     private static final Logger log = LoggerFactory.getLogger(Supervision.class);
@@ -33,15 +32,15 @@ final class Supervision {
 
     private final Machine machine;
     private final InstantSource clock;
-    private final HostRuns runs;
+    private final HostStops hostStops;
     private final Consumer<Attempt> settled;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition turn = lock.newCondition();
     /** Guarded by {@code lock}: the attempts being finalized. */
     private final Set<Attempt> settling = new HashSet<>();
 
-    Supervision(Machine machine, InstantSource clock, HostRuns runs, Consumer<Attempt> settled) {
-        this.runs = runs;
+    Supervision(Machine machine, InstantSource clock, HostStops hostStops, Consumer<Attempt> settled) {
+        this.hostStops = hostStops;
         this.machine = machine;
         this.clock = clock;
         this.settled = settled;
@@ -65,23 +64,23 @@ final class Supervision {
         // In this order, because the supervisor may write the exit code and exit between the two reads.
         boolean supervised = supervised(directory);
         if (directory.exitCode().isEmpty()) {
+            if (supervised) {
+                hostStops.observeGate(directory);
+            }
             return !supervised;
         }
-        return !isRunOfThisBoot(directory) || !runs.waitsForProcesses(directory);
+        return !isHostProgramOfThisBoot(directory) || !hostStops.continueAfterExit(directory);
     }
 
-    private boolean isRunOfThisBoot(AttemptDirectory directory) throws IOException {
-        return directory.mode().isRun()
+    private boolean isHostProgramOfThisBoot(AttemptDirectory directory) throws IOException {
+        return directory.mode().isPlainProcess()
                 && directory.claim().filter(claim -> claim.boot().equals(machine.boot())).isPresent();
     }
 
-    /** Sends SIGTERM to the main process only, as other runtimes do, or to all processes of a host program's run. */
+    /** Sends SIGTERM to a container's main process only, as other runtimes do. */
     void terminate(AttemptDirectory directory) throws IOException {
-        if (isRunOfThisBoot(directory)) {
-            // Parents first, or a shell would go on with its next command.
-            HostRuns.processesToStop(directory).stream()
-                    .sorted(Comparator.comparingLong(ProcStat::start).thenComparingLong(ProcStat::pid))
-                    .forEach(process -> ProcessTree.terminate(process.pid(), process.start()));
+        if (isHostProgramOfThisBoot(directory)) {
+            HostStops.terminate(directory);
         } else if (Files.isDirectory(directory.path()) && supervised(directory)) {
             directory.markStopping(List.of());
             directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
@@ -135,6 +134,7 @@ final class Supervision {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
+        directory.deleteSecrets();
         if (!sameBoot) {
             output.finish();
         } else if (directory.unconfined()) {
@@ -165,7 +165,7 @@ final class Supervision {
         }
         output.finish();
         if (unsupervised || ProcStat.alive(claim.pid(), claim.start())) {
-            HostRuns.discardFurtherOutput(claim);
+            HostStops.discardFurtherOutput(claim);
         }
     }
 
@@ -186,7 +186,7 @@ final class Supervision {
         Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
             Collection<ProcStat> found = directory.unconfined()
-                    ? HostRuns.processesToStop(directory)
+                    ? HostStops.processesToStop(directory)
                     : ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
             if (found.isEmpty()) {
                 return;
@@ -206,7 +206,8 @@ final class Supervision {
             throws IOException {
         Instant now = clock.instant();
         Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
-        Instant finished = runs.forget(directory.attempt()) ? now : directory.timeOf("exit", now);
+        boolean outlastedCommand = hostStops.forget(directory.attempt()) || Files.exists(directory.file("signalled"));
+        Instant finished = outlastedCommand || directory.exitCode().isEmpty() ? now : directory.timeOf("exit", now);
         int code = directory.exitCode().orElse(137);
         String problem = directory.problem();
         String reason = "Error";

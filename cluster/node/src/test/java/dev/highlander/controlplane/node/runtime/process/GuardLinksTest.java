@@ -48,6 +48,16 @@ class GuardLinksTest {
     }
 
     @Test
+    void onlyTheWrapperOfThisContainersProbesStaysRoot() {
+        String gate = "/.highlander/bin/highlander-gate";
+        List<String> probe = List.of(gate, "probe", "/.highlander/gate/status", "liveness", "0", "1", "exec", "id");
+
+        assertThat(GuardLinks.isProbe(probe)).isTrue();
+        assertThat(new GuardLinks(Path.of("/a")).hostProbe(probe, List.of("as-user"))).endsWith("exec", "as-user", "id");
+        assertThat(List.of(List.of(gate, "probe", "/etc/status"), List.of(gate, "run", "--", "id"))).noneMatch(GuardLinks::isProbe);
+    }
+
+    @Test
     void otherMountPathsGetNoLinks() {
         assertThat(List.of("/data", "/.highlander/../up", "/.highlander//etc")).noneMatch(
                 target -> GuardLinks.areNeeded(Isolation.NONE, List.of(new Mount("data", pod, target, false))));
@@ -57,7 +67,7 @@ class GuardLinksTest {
         GuardLinks links = new GuardLinks(Files.createDirectory(pod.resolve(container)));
         links.create(List.of(new Mount("tools", volume("tools"), "/.highlander/bin", true),
                 new Mount("grant", volume("grant"), "/.highlander/agent", true),
-                new Mount("status", volume("status/" + statusSubPath), "/.highlander/gate", false)));
+                new Mount("status", volume("status/" + statusSubPath), "/.highlander/gate", false)), Isolation.NONE);
         return links.root();
     }
 

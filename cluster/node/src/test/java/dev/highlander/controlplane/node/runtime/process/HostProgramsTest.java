@@ -9,6 +9,7 @@ import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.Execution;
+import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Limits;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
@@ -26,7 +27,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host programs as real processes. Each script starts in a directory of the test, and writes the PIDs of its children there. */
 @Tag("integration")
@@ -51,7 +55,7 @@ class HostProgramsTest {
     HostProgramsTest(@TempDir Path directory) throws Exception {
         this.directory = Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         this.runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
-        runtime.open(new PodRecord(pod, "default", "job", 0, Duration.ofSeconds(1), Instant.now()));
+        runtime.open(new PodRecord(pod, "default", "job", 0, Duration.ofMinutes(5), Instant.now()));
     }
 
     @AfterEach
@@ -136,6 +140,80 @@ class HostProgramsTest {
         kill("supervisor");
         assertThat(exit().message()).isEqualTo("its supervisor was killed");
         assertThat(isAlive("background")).isFalse();
+    }
+
+    @Test
+    void whatRemainsOfAStoppedProcessGetsOneSignalAndItsTimeAlsoAfterARestartOfTheAgent() throws Exception {
+        runtime.start(script(Mode.PROCESS, "sh -c 'trap \"echo TERM >>steps\" TERM; echo $$ >worker.pid;"
+                + " until [ -e go ]; do sleep 0.05; done; echo saved >>steps'; true").build());
+        assertThat(isAlive("worker")).isTrue();
+        runtime.terminate(attempt);
+        await().until(() -> Files.exists(directory.resolve("steps")));
+
+        runtime.close();
+        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
+        assertThat(state()).isInstanceOf(ContainerState.Running.class);
+
+        Files.createFile(directory.resolve("go"));
+        assertThat(exit().exitCode()).isEqualTo(143);
+        assertThat(directory.resolve("steps")).hasContent("TERM\nsaved");
+    }
+
+    @Test
+    void aStopThatTheAgentHasAbandonedEndsAfterTheGracePeriod() throws Exception {
+        runtime.start(script(Mode.PROCESS, "sh -c 'trap \"\" TERM; echo $$ >worker.pid; exec sleep 300'; true").build());
+        assertThat(isAlive("worker")).isTrue();
+        runtime.terminate(attempt);
+        runtime.close();
+
+        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.offset(InstantSource.system(), Duration.ofMinutes(6)), machine);
+        assertThat(exit().exitCode()).isEqualTo(143);
+        assertThat(isAlive("worker")).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXCLUSIVE_RUN", "CONTAINER"})
+    void noSecretStaysOnTheDiskAfterItsAttempt(Mode mode) throws Exception {
+        assertThat(output(script(mode, "[ $TOKEN = s3cret ]").environment(Map.of("TOKEN", "s3cret")))).isEmpty();
+        try (Stream<Path> files = Files.walk(directory.resolve("node"))) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .allSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("s3cret"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EXCLUSIVE_RUN", "CONTAINER"})
+    void theExitCodeIsRecordedOnAFullDisk(Mode mode) throws Exception {
+        assumeTrue(machine.root() && machine.isolation().mounts(), "needs root");
+        String disk = Files.createDirectory(directory.resolve("disk")).toString();
+        assertThat(Machine.run(List.of("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk)).exitCode()).isZero();
+        try {
+            Launcher launcher = new Launcher(machine.with(machine.isolation(), Cgroups.NONE), new PodDirectories(Path.of(disk)), Optional.empty());
+            Launch launch = script(mode, "cat /dev/zero >disk/ballast 2>/dev/null; exit 7").build();
+            AttemptDirectory files = launcher.prepare(launch);
+            assertThat(launcher.spawn(files, launch)).isTrue();
+            assertThat(await().until(files::exitCode, Optional::isPresent)).contains(7);
+        } finally {
+            assertThat(Machine.run(List.of("umount", "--lazy", disk)).exitCode()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sh", "bash --posix"})
+    void everyVariableOfTheShellCanBeSet(String shell) throws Exception {
+        Map<String, String> variables = new TreeMap<>();
+        String names = Machine.run(List.of("bash", "-c", "f() { compgen -v; }; : | :; f")).output();
+        for (String name : (names + "LC_ALL\nOLDPWD\nPS1\nstep\nodd.name").split("\n", -1)) {
+            variables.put(name, "it's $" + name);
+        }
+        assertThat(variables).containsKeys("UID", "RANDOM");
+        AttemptDirectory files = new Launcher(machine, new PodDirectories(directory.resolve("other")), Optional.empty())
+                .prepare(as("", "", "true").environment(variables).build());
+
+        String printed = Machine.run(List.of("sh", "-c", shell + " \"$0/relay\" exec \"$0\" \"$1\" 2>&1",
+                files.path().toString(), machine.tools().env())).output();
+
+        assertThat(printed.lines()).allMatch(line -> line.contains("=")).containsAll(variables.entrySet().stream().map(Object::toString).toList());
     }
 
     @Test

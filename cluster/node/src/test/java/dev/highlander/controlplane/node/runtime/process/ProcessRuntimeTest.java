@@ -244,8 +244,8 @@ class ProcessRuntimeTest {
                 sh("while [ ! -e " + directory.resolve("go") + " ]; do sleep 0.02; done; echo late; exit 6").build());
         runtime.close();
         Files.createFile(directory.resolve("go"));
-        Path exit = new PodDirectories(directory).attempt(first).file("exit");
-        await().until(() -> Files.exists(exit) && Files.size(exit) > 0);
+        AttemptDirectory files = new PodDirectories(directory).attempt(first);
+        await().until(() -> files.exitCode().isPresent());
         runtime = ProcessRuntime.open(directory, InstantSource.system(), machine);
         assertThat(ended(first).exitCode()).isEqualTo(6);
         assertThat(log(first, LogOptions.ALL)).isEqualTo("late\n");

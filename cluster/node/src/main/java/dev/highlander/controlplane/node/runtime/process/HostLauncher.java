@@ -1,0 +1,117 @@
+package dev.highlander.controlplane.node.runtime.process;
+
+import dev.highlander.controlplane.node.runtime.Launch;
+import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.reconcile.internal.HostProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes the files from which {@code host-program.sh} starts a host program, and builds the commands that call that script.
+ *
+ * <p>A program with a lease runs below the guard's gate. The gate stays root, and gets nothing of the program's
+ * variables or directory: the script applies those after the gate has started it, and after the change of user.
+ */
+record HostLauncher(Machine machine) {
+    private static final String SCRIPT = ShellResource.read("host-program.sh");
+    /** Tells the gate's wrapper where a network probe goes. */
+    private static final String POD_IP = "HIGHLANDER_POD_IP";
+
+    /** Writes an attempt's files into {@code draft}, which the caller then renames to {@code directory}. */
+    void prepare(Launch asked, AttemptDirectory draft, AttemptDirectory directory)
+            throws StartRefused, IOException, InterruptedException {
+        Files.setPosixFilePermissions(draft.path(), PosixFilePermissions.fromString("rwx------"));
+        // The program's user opens the script through a descriptor.
+        Files.setPosixFilePermissions(Files.writeString(draft.file("relay"), SCRIPT),
+                PosixFilePermissions.fromString("rw-r--r--"));
+        HostProgram.Mode mode = asked.host().orElseThrow().mode();
+        draft.create("host", mode.name());
+        Launch launch;
+        try {
+            launch = new LaunchResolver(machine).resolve(asked);
+        } catch (LaunchFailure e) {
+            draft.create("problem", String.valueOf(e.getMessage()));
+            return;
+        }
+
+        List<String> command = launch.program().words();
+        // A host program has no mounts but the guard's.
+        if (!launch.mounts().isEmpty()) {
+            new GuardLinks(draft.path()).create(launch.mounts(), machine.isolation());
+            int separator = command.indexOf("--");
+            List<String> gate = new GuardLinks(directory.path())
+                    .hostGate(command.subList(0, Math.max(0, separator)), mode);
+            writeWords(draft, "gate", concat(gate, step("granted", directory)));
+            draft.create("pod-ip", asked.program().environment().getOrDefault(POD_IP, ""));
+            command = command.subList(separator + 1, command.size());
+        }
+        writeWords(draft, "command", command);
+        writeWords(draft, "environment", environment(launch));
+        List<String> changeUser = Privileges.drop(launch, Isolation.NONE, machine);
+        if (!changeUser.isEmpty()) {
+            writeWords(draft, "user", changeUser);
+        }
+
+        List<Path> cgroups = List.of();
+        if (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0) {
+            draft.create("unconfined", "");
+        } else {
+            cgroups = machine.cgroups().create(launch.attempt(), launch.limits());
+        }
+        writeWords(draft, "cgroups", cgroups.stream().map(Path::toString).toList());
+    }
+
+    static List<String> supervisorCommand(AttemptDirectory directory) {
+        return step("supervise", directory);
+    }
+
+    /** Whether this class has prepared an attempt. A host program that 0.7.0 started has the scripts of a container. */
+    static boolean hasPrepared(AttemptDirectory directory) {
+        return Files.exists(directory.file("cgroups"));
+    }
+
+    /** The command line that runs a probe, a hook or a user's command as the program's user. */
+    static List<String> execCommand(AttemptDirectory directory, List<String> command, boolean terminal) throws IOException {
+        List<String> asUser = step("exec", directory);
+        List<String> words = concat(asUser, command);
+        if (directory.gated() && GuardLinks.isProbe(command)) {
+            words = concat(List.of("env", POD_IP + "=" + Files.readString(directory.file("pod-ip"))),
+                    new GuardLinks(directory.path()).hostProbe(command, asUser));
+        }
+        return concat(List.of("setsid", "-w"), terminal ? TerminalDevice.around(words) : words);
+    }
+
+    private List<String> environment(Launch launch) {
+        Map<String, String> variables = new LinkedHashMap<>(launch.program().environment());
+        variables.put(LaunchScript.MARK, launch.attempt().toString());
+        List<String> words = new ArrayList<>(List.of(launch.program().workingDirectory().orElseThrow()));
+        List<String> throughEnv = new ArrayList<>();
+        variables.forEach((name, value) -> (ShellVariables.canExport(name) ? words : throughEnv).add(name + "=" + value));
+        words.add("--");
+        if (!throughEnv.isEmpty()) {
+            words.addAll(List.of(machine.tools().env(), "--"));
+            words.addAll(throughEnv);
+        }
+        return words;
+    }
+
+    private static List<String> step(String name, AttemptDirectory directory) {
+        return List.of("sh", directory.file("relay").toString(), name, directory.path().toString());
+    }
+
+    private static void writeWords(AttemptDirectory draft, String name, List<String> words) throws IOException {
+        draft.create(name, words.stream().map(LaunchScript::quote).collect(Collectors.joining(" ", "set -- ", " \"$@\"\n")));
+    }
+
+    private static List<String> concat(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

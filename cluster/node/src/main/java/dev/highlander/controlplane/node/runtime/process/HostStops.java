@@ -1,0 +1,164 @@
+package dev.highlander.controlplane.node.runtime.process;
+
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.internal.HostProgram;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * The rules for stopping a host program, and for what its command leaves behind.
+ *
+ * <ul>
+ * <li>A process that is stopped: its command gets SIGTERM. Once that has exited, so does everything else, which then has
+ *     the rest of the grace period. After any other exit of the command, everything else is killed at once.
+ * <li>A run that is stopped: all its processes get SIGTERM, and the grace period.
+ * <li>A run whose command exits: it lasts until its processes have ended, unless it allows concurrent runs.
+ * </ul>
+ *
+ * <p>A run's processes are its command's session and their live descendants. A daemon, which is an orphan with a
+ * session of its own, is none of them: a job may restart a server, and the server stays.
+ *
+ * <p>A program with a lease must also stop while the node is down, so its gate applies these rules; see host.c.
+ */
+final class HostStops {
+    private final Machine machine;
+    private final PodRecords records;
+    private final InstantSource clock;
+    private final Consumer<PodUid> changed;
+    /** For each run whose command has exited, the topmost processes that it still waits for. */
+    private final Map<Attempt, List<ProcStat>> remaining = new ConcurrentHashMap<>();
+
+    HostStops(Machine machine, PodRecords records, InstantSource clock, Consumer<PodUid> changed) {
+        this.machine = machine;
+        this.records = records;
+        this.clock = clock;
+        this.changed = changed;
+    }
+
+    /** Begins the orderly stop of an attempt of this boot. */
+    static void terminate(AttemptDirectory attempt) throws IOException {
+        if (attempt.mode().isRun() && !attempt.gated()) {
+            terminateAll(processesToStop(attempt));
+        } else {
+            attempt.markStopping(List.of());
+            attempt.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
+        }
+    }
+
+    /** Takes the next step for an attempt whose command has exited, and returns whether the attempt goes on. */
+    boolean continueAfterExit(AttemptDirectory attempt) throws IOException {
+        if (attempt.mode().isRun()) {
+            return !hasReleasedProcesses(attempt) && trackRemaining(attempt, attempt.sessions());
+        }
+        return !attempt.gated() && (attempt.stopping() || attempt.interrupted()) && stopRestOfProcess(attempt);
+    }
+
+    /** Notes the processes for which the gate of a run waits, so that the run's status can name them. */
+    void observeGate(AttemptDirectory attempt) throws IOException {
+        AttemptDirectory.MainProcess program = attempt.gatedProgram().orElse(null);
+        if (program != null && attempt.mode().isRun() && !ProcStat.alive(program.pid(), program.start())) {
+            boolean _ = trackRemaining(attempt, Set.of(new AttemptDirectory.Session(program.pid(), program.start())));
+        }
+    }
+
+    List<Long> remaining(PodUid pod) {
+        return remaining.entrySet().stream().filter(run -> run.getKey().pod().equals(pod))
+                .flatMap(run -> run.getValue().stream()).map(ProcStat::pid).sorted().toList();
+    }
+
+    /** Forgets a run that has ended, and returns whether it has outlasted its command. */
+    boolean forget(Attempt run) {
+        return remaining.remove(run) != null;
+    }
+
+    /**
+     * Marks a run as stopping, and returns the processes to signal. A descendant with its own session, such as the
+     * command of {@code su}, looks like a daemon once its parent has ended, so its session is noted first.
+     */
+    static Set<ProcStat> processesToStop(AttemptDirectory run) throws IOException {
+        if (hasReleasedProcesses(run)) {
+            return Set.of();
+        }
+        // Before the PID is read: a command that has not recorded its PID yet finds the mark, and does not start.
+        run.markStopping(List.of());
+        Set<AttemptDirectory.Session> known = run.sessions();
+        Set<ProcStat> processes = ProcessTree.inSessions(known);
+        run.markStopping(processes.stream().filter(process -> process.pid() == process.session())
+                .map(leader -> new AttemptDirectory.Session(leader.pid(), leader.start()))
+                .filter(session -> !known.contains(session)).toList());
+        return processes;
+    }
+
+    /**
+     * Makes host-program.sh discard what the processes that outlive a run still write, by killing the {@code cat} below
+     * its subshell. The file of the output must have been deleted.
+     */
+    static void discardFurtherOutput(AttemptDirectory.Claim claim) throws IOException {
+        Set<ProcStat> relay = ProcessTree.inSessions(List.of(new AttemptDirectory.Session(claim.pid(), claim.start())));
+        for (ProcStat process : relay) {
+            if (process.parent() != claim.pid() && relay.stream().anyMatch(other -> other.pid() == process.parent())) {
+                ProcessTree.kill(process);
+            }
+        }
+    }
+
+    /** Returns whether any process of these sessions is left. */
+    private boolean trackRemaining(AttemptDirectory run, Set<AttemptDirectory.Session> sessions) throws IOException {
+        List<ProcStat> known = remaining.get(run.attempt());
+        if (known != null && known.stream().allMatch(HostStops::isStillInSession)) {
+            return true;
+        }
+        Set<ProcStat> processes = ProcessTree.inSessions(sessions);
+        if (processes.isEmpty()) {
+            return false;
+        }
+        Set<Long> pids = processes.stream().map(ProcStat::pid).collect(Collectors.toSet());
+        remaining.put(run.attempt(), processes.stream().filter(process -> !pids.contains(process.parent())).toList());
+        changed.accept(run.attempt().pod());
+        return true;
+    }
+
+    /**
+     * Signals what is left of a stopped process, once, and returns whether to wait for it. Whoever has begun the stop kills
+     * at the end of the grace period. The limit here is for a stop that a restart of the node has abandoned.
+     */
+    private boolean stopRestOfProcess(AttemptDirectory process) throws IOException {
+        Instant now = clock.instant();
+        Instant limit = process.timeOf("exit", now).plus(records.grace(process.attempt().pod()));
+        List<ProcStat> rest = ProcessTree.ofProgram(process, machine.cgroups());
+        if (rest.isEmpty() || now.isAfter(limit)) {
+            return false;
+        }
+        // A shutdown of the machine has signalled every process itself.
+        if (!process.interrupted() && process.file("signalled").toFile().createNewFile()) {
+            terminateAll(rest);
+        }
+        return true;
+    }
+
+    /** Parents first, or a shell would go on with its next command. */
+    private static void terminateAll(Collection<ProcStat> processes) {
+        processes.stream().sorted(Comparator.comparingLong(ProcStat::start).thenComparingLong(ProcStat::pid))
+                .forEach(process -> ProcessTree.terminate(process.pid(), process.start()));
+    }
+
+    private static boolean hasReleasedProcesses(AttemptDirectory run) throws IOException {
+        return run.ended()
+                || (run.mode() == HostProgram.Mode.CONCURRENT_RUN && run.exitCode().isPresent() && !run.stopping());
+    }
+
+    private static boolean isStillInSession(ProcStat before) {
+        ProcStat now = ProcStat.of(before.pid()).orElse(null);
+        return now != null && now.alive() && now.start() == before.start() && now.session() == before.session();
+    }
+}
