@@ -6,7 +6,13 @@ import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.WorkloadSpec;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Turns the pod of a workload without an image into that of a {@link HostProgram}. */
 final class HostPod {
@@ -29,7 +35,39 @@ final class HostPod {
         if (mode.isPlainProcess()) {
             pod.getSpec().setAutomountServiceAccountToken(false);
         }
+        if (template.failsOver()) {
+            // A node of 0.7.0 would run the program without its gate.
+            pod.getSpec().getNodeSelector().put(HostProgram.FAILOVER_NODE_LABEL, "true");
+        }
         return pod;
+    }
+
+    /** A host program's limits are ceilings, as under systemd. Without a request, the API server would reserve each limit. */
+    static void reserveOnlyRequests(PodTemplateSpec pod) {
+        ResourceRequirements resources = PodTemplates.main(pod).getResources();
+        if (!HostProgram.isIn(pod.getSpec()) || resources == null) {
+            return;
+        }
+        Map<String, Quantity> requests = new TreeMap<>(resources.getRequests());
+        // The request for any other resource must equal its limit.
+        for (String name : List.of("cpu", "memory", "ephemeral-storage")) {
+            if (resources.getLimits().containsKey(name)) {
+                requests.putIfAbsent(name, new Quantity("0"));
+            }
+        }
+        resources.setRequests(requests);
+    }
+
+    /** The gate of a program with {@code failover} is root, so the program's user must neither install it nor be its agent. */
+    static void runGuardAsRoot(PodSpec guarded) {
+        if (!HostProgram.failsOver(guarded)) {
+            return;
+        }
+        for (Container installerOrAgent : guarded.getInitContainers()) {
+            installerOrAgent.getSecurityContext().setRunAsUser(0L);
+            installerOrAgent.getSecurityContext().setRunAsGroup(0L);
+            installerOrAgent.getSecurityContext().setRunAsNonRoot(false);
+        }
     }
 
     /** Whether the node sends the stop signal to all processes, so that a script needs no shell to pass it on. */
@@ -38,7 +76,7 @@ final class HostPod {
     }
 
     private static HostProgram.Mode mode(WorkloadSpec spec) {
-        if (spec.template().guard().filter(guard -> !guard.optsOut()).isPresent()) {
+        if (!spec.template().isPlainProcess()) {
             return HostProgram.Mode.CONTAINER;
         }
         if (spec instanceof CronJobSpec cron) {

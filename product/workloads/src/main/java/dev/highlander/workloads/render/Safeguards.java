@@ -36,6 +36,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
         PodTemplates.annotate(pod.getMetadata(), Marks.PROGRAM, program);
         spec.template().script().ifPresent(
                 script -> ScriptRunner.applyTo(PodTemplates.main(pod), script, HostPod.signalsAllProcesses(spec)));
+        HostPod.reserveOnlyRequests(pod);
         // With 0, every deletion is a forced one: the pod is gone before its node has stopped the process.
         pod.getSpec().setTerminationGracePeriodSeconds(Math.max(1, pod.getSpec().getTerminationGracePeriodSeconds()));
         if (modernCluster && !"Always".equals(pod.getSpec().getRestartPolicy())) {

@@ -86,6 +86,7 @@ public final class WorkloadGuard {
         List<String> warnings = GuardTemplate.applyTo(pod, PodTemplates.main(pod), settings, shape, passive(spec),
                 shape.standbys() > 0 ? PodOwners.selector(workload.key()) : Map.of(),
                 spec.template().guard().flatMap(Guard::resources));
+        HostPod.runGuardAsRoot(pod.getSpec());
         if (main instanceof CronJob) {
             GuardedPod.completeOnce(pod.getSpec());
         }
