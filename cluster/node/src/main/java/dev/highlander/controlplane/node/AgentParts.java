@@ -52,7 +52,7 @@ final class AgentParts implements AutoCloseable {
     private final PodReconciler reconciler;
     private final Controller<PodUid> controller;
     private final Controller<NodeTask> heartbeat;
-    private final DrainedAttempts drained;
+    private final AttemptList drained;
     private final NodeStatusReporter self;
     private final StaticPods statics;
     private final TimeSource time;
@@ -92,7 +92,7 @@ final class AgentParts implements AutoCloseable {
                 addresses.getFirst(), self.capacity());
         EpochFence epochs = new EpochFence(options.directory().resolve("epochs"));
         epochs.prune();
-        this.drained = new DrainedAttempts(options.directory().resolve("drained"));
+        this.drained = new AttemptList(options.directory().resolve("drained"));
         ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
                 clock,
                 home(), this::changed);
@@ -100,7 +100,8 @@ final class AgentParts implements AutoCloseable {
                 this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
-                this::byUid, pressure::objection, drained.read());
+                this::byUid, pressure::objection, drained.read(),
+                Reboots.attemptsBefore(MachineFacts.bootId(), options.directory().resolve("boot"), runtime));
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();
         this.heartbeat = Controller.named("node-heartbeat").<NodeTask>reconciler(task -> switch (task) {
             case STATUS -> self.reportStatus();

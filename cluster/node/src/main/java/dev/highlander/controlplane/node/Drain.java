@@ -40,14 +40,14 @@ final class Drain {
 
     private final ContainerRuntime runtime;
     private final Prober prober;
-    private final DrainedAttempts drained;
+    private final AttemptList drained;
     private final Function<PodUid, Optional<Pod>> pods;
     private final PodReconciler reconciler;
     private final TimeSource time;
     private final Consumer<String> progress;
     private final CompletionStage<?> forced;
 
-    Drain(ContainerRuntime runtime, Prober prober, DrainedAttempts drained, Function<PodUid, Optional<Pod>> pods,
+    Drain(ContainerRuntime runtime, Prober prober, AttemptList drained, Function<PodUid, Optional<Pod>> pods,
             PodReconciler reconciler, TimeSource time, Consumer<String> progress, CompletionStage<?> forced) {
         this.runtime = runtime;
         this.prober = prober;

@@ -49,9 +49,13 @@ record MachineFacts(Path directory) {
                 new Reserve(store.getUsableSpace(), store.getTotalSpace()));
     }
 
+    static String bootId() throws IOException {
+        return read("/proc/sys/kernel/random/boot_id");
+    }
+
     NodeSystemInfo system(String runtime, String version) throws IOException {
         return new NodeSystemInfoBuilder().withArchitecture(architecture())
-                .withBootID(read("/proc/sys/kernel/random/boot_id"))
+                .withBootID(bootId())
                 .withContainerRuntimeVersion(runtime).withKernelVersion(read("/proc/sys/kernel/osrelease"))
                 .withKubeProxyVersion("")
                 .withKubeletVersion(version).withMachineID(read("/etc/machine-id"))

@@ -62,12 +62,13 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
     private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
+    private final Set<Attempt> beforeReboot;
     private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
 
     PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
             ContainerStarter starter,
             RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
-            Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused) {
+            Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused, Set<Attempt> beforeReboot) {
         this.runtime = runtime;
         this.address = address;
         this.hostPorts = hostPorts;
@@ -80,6 +81,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.pods = pods;
         this.pressure = pressure;
         this.excused.addAll(excused);
+        this.beforeReboot = beforeReboot;
     }
 
     /** Notes attempts that the shutdown of this node is about to stop. */
@@ -233,7 +235,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
+                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant(), beforeReboot);
     }
 
     /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */

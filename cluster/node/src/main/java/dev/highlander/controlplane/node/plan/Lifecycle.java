@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Init containers run in sequence, each until it succeeds. A sidecar (an init container with restart policy
  * {@code Always}) only has to start, and keeps running. Then all app containers start together. Ephemeral containers
  * run once, when they are added. On termination, sidecars stop last, in reverse order.
+ *
+ * <p>After a reboot, a pod that has not finished goes through its init containers again, as under a kubelet.
  */
 final class Lifecycle {
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(30);
@@ -38,6 +40,7 @@ final class Lifecycle {
     private final Map<String, Obstacle> waiting = new HashMap<>();
     private @Nullable Instant again;
     private boolean initialized;
+    private boolean initializedInThisBoot;
     private boolean initFailed;
 
     Lifecycle(PodView view) {
@@ -52,7 +55,8 @@ final class Lifecycle {
 
     /** Computes the results that the accessors below return. */
     void decide() {
-        initialized = initDone();
+        initializedInThisBoot = initDone();
+        initialized = initializedInThisBoot || mains.stream().anyMatch(main -> current(main) != null);
         initFailed = !mainsStarted() && inits.stream().filter(init -> !sidecar(init)).anyMatch(this::failedForGood);
         if (ending()) {
             Duration grace = deleting() ? deletionGrace() : grace();
@@ -61,7 +65,7 @@ final class Lifecycle {
             endAll(grace());
         } else {
             runInits();
-            if (initialized) {
+            if (initializedInThisBoot) {
                 mains.forEach(main -> keepRunning(main, restartPolicy, false));
             }
             ephemerals.stream().filter(ephemeral -> current(ephemeral) == null)
@@ -167,29 +171,38 @@ final class Lifecycle {
         // Once an app container has started, initialization is complete, even while a sidecar restarts.
         return mainsStarted() || inits.stream().allMatch(init -> sidecar(init)
                 ? current(init) instanceof ContainerState.Running && health(init).started()
-                : current(init) instanceof ContainerState.Exited exited && exited.exitCode() == 0);
+                : succeeded(init) && ranInThisBoot(init));
     }
 
     private boolean mainsStarted() {
-        return mains.stream().anyMatch(main -> view.containers().containsKey(main.getName()));
+        return mains.stream().anyMatch(this::ranInThisBoot);
+    }
+
+    private boolean ranInThisBoot(Container container) {
+        ContainerState state = current(container);
+        return state != null && !view.beforeReboot().contains(state.attempt());
+    }
+
+    private boolean succeeded(Container init) {
+        return current(init) instanceof ContainerState.Exited exited && exited.exitCode() == 0;
     }
 
     private void runInits() {
         for (Container init : inits) {
             if (sidecar(init)) {
                 keepRunning(init, "Always", true);
-                if (!initialized && !(current(init) instanceof ContainerState.Running && health(init).started())) {
+                if (!initializedInThisBoot && !(current(init) instanceof ContainerState.Running && health(init).started())) {
                     return;
                 }
-            } else if (!initialized
-                    && !(current(init) instanceof ContainerState.Exited exited && exited.exitCode() == 0)) {
-                keepRunning(init, initPolicy(), true);
+            } else if (!initializedInThisBoot && !(succeeded(init) && ranInThisBoot(init))) {
+                // One that has succeeded here did so before a reboot.
+                keepRunning(init, succeeded(init) ? "Always" : initPolicy(), true);
                 return;
             }
         }
     }
 
-    /** An init container that succeeded never runs again: Always means OnFailure for it. */
+    /** An init container that succeeded does not run again in the same boot: Always means OnFailure for it. */
     private String initPolicy() {
         return restartPolicy.equals("Never") ? "Never" : "OnFailure";
     }
@@ -219,8 +232,8 @@ final class Lifecycle {
     }
 
     private void runAgain(Container container, ContainerState.Exited exited, boolean init) {
-        // A termination by node shutdown does not count as a crash.
-        int streak = view.excused().contains(exited.attempt()) || isRecycledHostProgram(exited)
+        // A termination by node shutdown or a reboot does not count as a crash.
+        int streak = view.excused().contains(exited.attempt()) || !ranInThisBoot(container) || isRecycledHostProgram(exited)
                 ? 0
                 : CrashBackoff.nextStreak(exited);
         Duration delay = CrashBackoff.delay(streak);

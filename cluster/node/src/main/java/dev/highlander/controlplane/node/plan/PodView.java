@@ -29,14 +29,22 @@ import java.util.stream.Stream;
  * @param lacks describes the requested features that the machine lacks; empty if none
  * @param excused the attempts that a node shutdown terminated
  * @param now the wall clock time
+ * @param beforeReboot the attempts that ran before the machine's last reboot
  */
 public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
         Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,
         Instant startTime, String address, String podAddress,
-        String scheme, String lacks, Set<Attempt> excused, Instant now) {
+        String scheme, String lacks, Set<Attempt> excused, Instant now, Set<Attempt> beforeReboot) {
 
     /** The reason of a pod that a shutdown has failed. */
     static final String TERMINATED = "Terminated";
+
+    /** On a machine that has not rebooted. */
+    public PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
+            Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,
+            Instant startTime, String address, String podAddress, String scheme, String lacks, Set<Attempt> excused, Instant now) {
+        this(pod, containers, health, obstacles, preparation, refusal, prepared, startTime, address, podAddress, scheme, lacks, excused, now, Set.of());
+    }
 
     /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
     PodView failedIfInterrupted() {
@@ -49,7 +57,7 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
         return interrupted
                 ? new PodView(pod, containers, health, obstacles, preparation,
                         Optional.of(new Refusal(TERMINATED, "Pod was stopped because its node shut down.")), prepared,
-                        startTime, address, podAddress, scheme, lacks, excused, now)
+                        startTime, address, podAddress, scheme, lacks, excused, now, beforeReboot)
                 : this;
     }
 

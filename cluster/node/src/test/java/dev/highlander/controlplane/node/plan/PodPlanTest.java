@@ -39,6 +39,25 @@ class PodPlanTest {
     }
 
     @Test
+    void afterARebootInitContainersRunAgainInTheirOrder() {
+        world.init("install").sidecar("agent").exited("install", 0, 0, 0, Instant.EPOCH).exited("agent", 0, 0, 137, Instant.EPOCH)
+                .exited("main", 0, 0, 137, Instant.EPOCH).reboot();
+        assertThat(World.starts(world.decide())).containsExactly("install#1");
+        assertThat(world.decide().status().getPhase()).isEqualTo("Running");
+        assertThat(World.starts(world.running("install", 1).decide())).isEmpty();
+        assertThat(World.starts(world.exited("install", 1, 0, 0, Instant.EPOCH).decide())).containsExactly("agent#1");
+        assertThat(World.starts(world.running("agent", 1).decide())).containsExactly("main#1");
+    }
+
+    @Test
+    void aRebootRunsNothingOfAPodThatHasFinished() {
+        PodPlan plan = world.policy("OnFailure").init("install").exited("install", 0, 0, 0, Instant.EPOCH)
+                .exited("main", 0, 0, 0, Instant.EPOCH).reboot().decide();
+        assertThat(plan.actions()).isEmpty();
+        assertThat(plan.status().getPhase()).isEqualTo("Succeeded");
+    }
+
+    @Test
     void aRunningContainerIsReadyWhenItsProbesSaySo() {
         world.running("main", 0);
         assertThat(condition(world.decide(), "Ready").getStatus()).isEqualTo("True");

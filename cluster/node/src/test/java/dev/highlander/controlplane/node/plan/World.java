@@ -31,6 +31,7 @@ final class World {
     private final Map<String, Health> health = new HashMap<>();
     private final Map<String, Obstacle> obstacles = new HashMap<>();
     private final Set<Attempt> excused = new HashSet<>();
+    private final Set<Attempt> beforeReboot = new HashSet<>();
     private final Instant begin;
     private Optional<Refusal> refusal = Optional.empty();
     private Instant now;
@@ -133,6 +134,11 @@ final class World {
         return this;
     }
 
+    World reboot() {
+        containers.values().forEach(history -> beforeReboot.add(history.current().attempt()));
+        return this;
+    }
+
     World now(Instant time) {
         now = time;
         return this;
@@ -142,7 +148,7 @@ final class World {
         return PodPlan
                 .decide(new PodView(pod.build(), Map.copyOf(containers), Map.copyOf(health), Map.copyOf(obstacles),
                         Optional.empty(), refusal, true, begin, "127.0.0.1", "127.0.0.1",
-                        "process", "", Set.copyOf(excused), now));
+                        "process", "", Set.copyOf(excused), now, Set.copyOf(beforeReboot)));
     }
 
     /** What is started, as {@code name#number}, with the streak when it is not 0. */

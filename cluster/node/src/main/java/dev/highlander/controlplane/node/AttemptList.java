@@ -11,8 +11,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Persists the attempts that a node shutdown terminated, so that their containers restart without backoff. */
-record DrainedAttempts(Path file) {
+/** A file that lists attempts, such as those that a node shutdown terminated, whose containers restart without backoff. */
+record AttemptList(Path file) {
     Set<Attempt> read() throws IOException {
         Set<Attempt> attempts = new HashSet<>();
         if (Files.exists(file)) {
@@ -27,7 +27,7 @@ record DrainedAttempts(Path file) {
     }
 
     void write(Collection<Attempt> attempts) throws IOException {
-        Path temporary = file.resolveSibling("drained.new");
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.write(temporary, attempts.stream().map(Attempt::toString).sorted().toList(), StandardCharsets.UTF_8);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
