@@ -405,6 +405,10 @@ spec:
                               type: string
                               maxLength: 65536
                               description: The start and end of its output with timestamps, if they are kept.
+                            server:
+                              type: string
+                              maxLength: 65536
+                              description: The server on which a host program ran.
                         description: Its last attempts, oldest first, as far as they were observed and there is room.
                       parameters:
                         type: object

@@ -71,6 +71,7 @@ reasons:
     OtherNode: ["`NodeRedundant` is true: a standby waits on another node than the holder"]
     Paused: ["a change or a failover waits, because the workload is paused. Also an event", "`highlander unpause`"]
     ProcessesRemain: ["a condition of a run's pod: the command of a host program has exited, and the run waits for its background processes", "`highlander runs NAME` names their PIDs; `highlander stop NAME` ends them"]
+    StartClaimed: ["a condition of a pod with `failover`: its server has [claimed](../controller/failover.md#which-server) it, so it counts as an attempt", "nothing"]
     ReadingImage: ["the entry point of a guarded image is being read from its registry"]
     ReadinessTimeout: ["it was not ready within `readinessTimeout`", "check its log and its health check, or raise the timeout"]
     ReconcileError: ["the controller failed to reconcile it, and retries", "the message has the error; run `highlander doctor`"]
@@ -135,6 +136,7 @@ events:
     NodeLost: ["Warning: an unguarded pod on an unreachable node is replaced, and may run twice", "make sure that the node is off; a [guard](../guard/guard.md) prevents this"]
     NotServed: ["Warning: [no controller serves](../controller/controller.md#which-custom-resources-it-serves) this custom resource", "label it, or move it, as the message says"]
     Drill: ["a guarded pod was removed because `highlander drill` let its lease expire"]
+    NoServerChosen: ["Warning: a host program on a shared store may start on any server, and does not fail over", "add [`failover` or `server`](../controller/failover.md)"]
     PodLost: ["Warning: a guarded pod of a lost node was removed, so that it is replaced", "check that node"]
     PodReplaced: ["Warning: a pod was deleted, because another pod has held the lease since its init containers ran, because it cannot pull an image that has been replaced, or because it is a standby with an older image than the holder"]
     RenewalFailed: ["Warning: the guard stopped the program, because it could not renew the lease in time", "check the API server, and the workload's [protection](#protection-of-a-guarded-workload)"]
@@ -149,6 +151,7 @@ events:
     Updated: ["an object was changed to match the spec"]
     DetachRequested: ["Warning: the leader has asked Kubernetes to [detach](../guard/volumes.md#how-a-volume-moves) a volume from a lost node", "check that node"]
     VolumeDetached: ["Warning: a volume was [detached](../guard/volumes.md#how-a-volume-moves) from a lost node, and the new pod has mounted it", "check that node"]
+    Withdrawn: ["a silent server had not started a program with `failover`, so another takes it", "check that server"]
 timeline:
   title: Reasons in a workload's timeline
   column: reason

@@ -57,15 +57,17 @@ public final class GuardRules {
     }
 
     /**
-     * The same, where {@code singleServer} tells that the cluster is one {@code up} with a store of its own. A program
-     * with {@code failover} has a guard, unless there is nothing to exclude: on a single server, or under {@code Allow}.
+     * The same, where {@code singleServer} tells that the cluster is one {@code up} with a store of its own. There
+     * {@code failover} has no effect, and is removed. Elsewhere it means a guard, unless {@code Allow} excludes nothing.
      */
     public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault, boolean singleServer) {
         PodTemplate template = spec.template();
+        if (template.failsOver() && singleServer) {
+            return spec.with(template.withoutFailover());
+        }
         if (template.failsOver()) {
             Guard options = template.guard().orElse(Guard.DEFAULT);
-            boolean needsLease = !singleServer && !allowsOverlap(spec);
-            return spec.with(template.withGuard(needsLease ? Optional.of(options) : Optional.empty()));
+            return spec.with(template.withGuard(allowsOverlap(spec) ? Optional.empty() : Optional.of(options)));
         }
         if (template.guard().isPresent()) {
             return template.guard().get().optsOut() ? spec.with(template.withGuard(Optional.empty())) : spec;

@@ -175,6 +175,14 @@ public record PodTemplate(
                 user, envFile, workingDir, failover, server);
     }
 
+    /** The same as a program without {@code failover}, and so without its preferred server and its guard. */
+    PodTemplate withoutFailover() {
+        return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
+                annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, Optional.empty(),
+                restartOnChange, user, envFile, workingDir);
+    }
+
     /** The same with another guard, or none. */
     public PodTemplate withGuard(Optional<Guard> other) {
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,

@@ -165,6 +165,11 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Replaces the workloads of the config file. */
     public void configure(List<Workload> configured) {
+        if (!context.settings.singleServer() && configured.stream().flatMap(workload -> workload.spec().stream())
+                .anyMatch(spec -> spec.template().failsOver())) {
+            // Also on a standby, which must know the silent servers when it takes over.
+            context.heartbeats.watch();
+        }
         context.predecessors.configure(configured).forEach(this::changed);
         listener.changed();
     }

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.app.UserError;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
 final class AddressOptions {
     private static final int DEFAULT_PORT = 10_250;
 
-    @Option(names = "--address", paramLabel = "IP", description = "With --store: the IPv4 address at which the other servers reach this one, for logs, Services and as a witness. Console and API server stay on loopback.")
+    @Option(names = "--address", paramLabel = "IP", description = "With --store: the IPv4 address at which the other servers reach this one, for logs, Services and as a witness. A network such as 10.0.0.0/24 means this machine's address in it. Console and API server stay on loopback.")
     @Nullable
     String address;
 
@@ -42,7 +44,7 @@ final class AddressOptions {
             throw new UserError(
                     "--kubelet-port " + port + ": expected a port from 1 to 65535, or 0 for any that is free");
         }
-        InetAddress parsed = parse(address);
+        InetAddress parsed = address.contains("/") ? inNetwork(address, localAddresses()) : parse(address);
         if (!isLocal(parsed)) {
             throw new UserError(notLocal(parsed));
         }
@@ -60,6 +62,35 @@ final class AddressOptions {
     static String notLocal(InetAddress address) {
         return "--address " + address.getHostAddress()
                 + " is not an address of this machine; start with one that `hostname -I` prints";
+    }
+
+    /** The only one of the addresses that is in a network, so that all servers can have the same options. */
+    static InetAddress inNetwork(String network, List<InetAddress> addresses) {
+        String[] parts = network.split("/", 2);
+        if (!parts[1].matches("[12]?[0-9]|3[0-2]")) {
+            throw new UserError("--address " + network + ": expected a prefix length from 0 to 32, as in 10.0.0.0/24");
+        }
+        int hostBits = Integer.SIZE - Integer.parseInt(parts[1]);
+        BigInteger prefix = prefix(parse(parts[0]), hostBits);
+        List<InetAddress> found = addresses.stream().filter(each -> prefix(each, hostBits).equals(prefix)).toList();
+        if (found.size() != 1) {
+            throw new UserError("--address " + network + ": this machine has " + found.size()
+                    + " addresses in that network; name one that `hostname -I` prints");
+        }
+        return found.getFirst();
+    }
+
+    private static BigInteger prefix(InetAddress address, int hostBits) {
+        return new BigInteger(1, address.getAddress()).shiftRight(hostBits);
+    }
+
+    private static List<InetAddress> localAddresses() {
+        try {
+            return NetworkInterface.networkInterfaces().flatMap(NetworkInterface::inetAddresses)
+                    .filter(Inet4Address.class::isInstance).distinct().toList();
+        } catch (SocketException e) {
+            throw new UncheckedIOException("cannot list this machine's addresses", e);
+        }
     }
 
     /** A host name is not accepted, because a machine's own often resolves to loopback. */

@@ -132,7 +132,8 @@ public final class ApiServerCommand implements Callable<Integer> {
         ClusterPki keys = keys(keyFolder, clock);
         PrometheusRegistry metrics = new PrometheusRegistry();
         Store store = closing.add("store", storage.open(directory,
-                EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics))));
+                EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics)),
+                new LostChanges(() -> "", clock)));
         ClusterKeys.of(keys).bind(store, keyFolder, sharedStore.replaceKeys);
         AllNodes allNodes = closing.add("node connections", new AllNodes(new LocalNodes(clock), keys));
         ApiServer api = closing.add("API server",

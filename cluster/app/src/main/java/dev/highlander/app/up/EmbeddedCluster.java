@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -156,7 +157,10 @@ final class EmbeddedCluster implements AutoCloseable {
             Future<ClusterPki> keys = aside.begin(() -> ClusterPki.open(directory.resolve("pki"), addresses, clock));
             PrometheusRegistry metrics = new PrometheusRegistry();
             StoreOptions limits = storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics));
-            Store store = closing.add("store", options.storage().open(directory, limits));
+            // The name is chosen by what the store holds.
+            AtomicReference<String> chosenName = new AtomicReference<>("");
+            Store store = closing.add("store",
+                    options.storage().open(directory, limits, new LostChanges(chosenName::get, clock)));
             LocalNodes reachable = new LocalNodes(clock);
             ClusterPki pki = Aside.of(keys);
             ClusterKeys.of(pki).bind(store, directory.resolve("pki"), options.replaceKeys());
@@ -180,6 +184,7 @@ final class EmbeddedCluster implements AutoCloseable {
                 Definitions.install(client, CustomResources.GROUP);
             }
             String nodeName = chooseNodeName(directory, options, store, clients);
+            chosenName.set(nodeName);
             NodeOptions node = NodeOptions.local(nodeName, directory.resolve("node"), Nodes.VERSION);
             if (options.endpoint().isPresent()) {
                 InetSocketAddress endpoint = options.endpoint().get();
@@ -325,6 +330,11 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Why the cluster rejects writes, if it does. Does no I/O. */
     Optional<String> trouble() {
         return Optional.ofNullable(store.statistics().writes().failure()).map(StoreException::getMessage);
+    }
+
+    /** What the operator must know if the database has just lost changes. Does no I/O. */
+    Optional<String> lostChanges() {
+        return LossRecord.problem(store.view(), parts.clock().instant());
     }
 
     /** The API server's URL. */

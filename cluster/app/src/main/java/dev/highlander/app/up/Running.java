@@ -18,6 +18,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -149,7 +152,7 @@ final class Running implements AutoCloseable {
                     }, events)));
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
-        controller.ifPresent(running -> running.reportMachine(shortages::current));
+        controller.ifPresent(running -> running.reportMachine(() -> problems(shortages, cluster)));
         if (controller.isPresent() && options.endpoint().isPresent()) {
             InetAddress address = options.endpoint().get().getAddress();
             PeerServers peers = new PeerServers(client, cluster.nodeName(), address, PeerServers::connects);
@@ -218,6 +221,12 @@ final class Running implements AutoCloseable {
                 directory.isTemporary() ? "  (gone when this ends)" : "", workloads(),
                 String.join("\n", commands).indent(2));
         output.release(() -> output.line(banner));
+    }
+
+    private static Map<ServerProblem, String> problems(Shortages shortages, EmbeddedCluster cluster) {
+        Map<ServerProblem, String> problems = new HashMap<>(shortages.current());
+        cluster.lostChanges().ifPresent(cause -> problems.put(ServerProblem.CHANGES_LOST, cause));
+        return problems;
     }
 
     private String workloads() {

@@ -9,6 +9,7 @@ import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.controlplane.store.postgres.ChangesLostException;
 import dev.highlander.controlplane.store.postgres.PostgresStore;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -33,17 +34,18 @@ sealed interface Storage {
      *
      * @throws dev.highlander.controlplane.store.StoreException if it cannot be used; the message says what to do
      */
-    default Store open(DataDirectory directory, StoreOptions limits) {
+    default Store open(DataDirectory directory, StoreOptions limits, LossRecovery recovery) {
         return switch (this) {
             case Memory _ -> MemoryStore.open(limits);
             case Journal _ -> JournalStore.open(directory.resolve("store"), limits);
-            case Shared(PostgresStoreConfig database) -> open(database, directory.resolve("store-seen"), limits);
+            case Shared(PostgresStoreConfig database) ->
+                open(database, directory.resolve("store-seen"), limits, recovery);
         };
     }
 
-    private static Store open(PostgresStoreConfig database, Path memory, StoreOptions limits) {
+    private static Store open(PostgresStoreConfig database, Path memory, StoreOptions limits, LossRecovery recovery) {
         try {
-            return PostgresStore.open(database, memory, limits);
+            return PostgresStore.open(database, memory, limits, recovery);
         } catch (ChangesLostException e) {
             throw new UserError(e.getMessage() + ". Bring the newer data back; or start once with "
                     + SharedStoreOptions.ACCEPT_LOSS + ", which accepts the loss and makes all clients relist");

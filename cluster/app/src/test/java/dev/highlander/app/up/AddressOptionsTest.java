@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.UserError;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +14,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AddressOptionsTest {
     private final AddressOptions options = new AddressOptions();
+
+    @Test
+    void aNetworkMeansTheMachinesOnlyAddressInIt() {
+        List<InetAddress> own = List.of(InetAddress.ofLiteral("192.168.0.2"), InetAddress.ofLiteral("192.168.1.2"));
+        assertThat(AddressOptions.inNetwork("192.168.1.0/24", own)).isEqualTo(own.getLast());
+        assertThatThrownBy(() -> AddressOptions.inNetwork("192.168.0.0/16", own))
+                .hasMessageContaining("has 2 addresses");
+        assertThatThrownBy(() -> AddressOptions.inNetwork("10.0.0.0/8", own)).hasMessageContaining("has 0 addresses");
+        assertThatThrownBy(() -> AddressOptions.inNetwork("10.0.0.0/33", own)).hasMessageContaining("from 0 to 32");
+    }
 
     @Test
     void theKubeletPortDefaultsTo10250() {

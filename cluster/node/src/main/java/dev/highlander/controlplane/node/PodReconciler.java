@@ -47,6 +47,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
@@ -143,6 +144,13 @@ final class PodReconciler implements Reconciler<PodUid> {
                     grace(pod), clock.instant());
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
+        if (!begun) {
+            Optional<Pod> claimed = StartClaims.claim(pod, work, reports);
+            if (claimed.isEmpty()) {
+                return Outcome.again(AFTER_CONFLICT);
+            }
+            pod = claimed.get();
+        }
         Optional<Refusal> refusal = work.eviction.isPresent()
                 ? work.eviction
                 : begun ? noteEpoch(pod) : refusal(uid, pod, work);
@@ -174,7 +182,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         PodNotices.addTo(plan.status(), pod, runtime, work);
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
-            return Outcome.again(Duration.ofMillis(50)); // conflict: retry with the latest version
+            return Outcome.again(AFTER_CONFLICT);
         }
         if (plan.finished()) {
             return reports.delete(reported.get());
@@ -272,6 +280,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private Optional<Refusal> refusal(PodUid uid, Pod pod, PodState work) throws IOException {
         if (!work.judged) {
             work.refusal = epochs.admit(pod).or(() -> pressure.apply(pod)).or(() -> Sysctls.refusal(pod))
+                    .or(() -> StartClaims.refusal(pod, work))
                     .or(() -> hostPorts.reserve(uid, pod).map(conflict -> new Refusal("NodePorts",
                             "Pod was rejected: Predicate NodePorts failed: " + conflict)));
             if (work.refusal.isEmpty() && !runtime.runsImages() && !runtime.virtual() && !Sysctls.of(pod).isEmpty()) {

@@ -49,6 +49,9 @@ final class PodState {
     @Nullable
     Obstacle preparation;
     int preparationFailures;
+    /** Whether this agent has sent a claim of the pod, whose response may have been lost. */
+    boolean claimSent;
+
     /** Whether admission has run, and its rejection, if any. */
     boolean judged;
     Optional<Refusal> refusal = Optional.empty();

@@ -3,12 +3,18 @@ package dev.highlander.controlplane.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +68,38 @@ class SimulatedNodeTest {
         assertThat(NodeFixture.main(pod).getReady()).isTrue();
         world.client.pods().inNamespace("default").withName("web").delete();
         world.awaitGone("web");
+    }
+
+    @Test
+    void aPodWithFailoverIsClaimedUnlessItWasWithdrawnFirst() {
+        Pod informed = world.create(NodeFixture.pod("withdrawn", "true").editMetadata()
+                .addToAnnotations(StartClaim.FAILOVER, "*").endMetadata().editSpec().withNodeName("other").endSpec());
+        world.client.resource(informed).delete();
+        try (SystemTime time = new SystemTime("test");
+                Events events = new Events(world.client, "test", null, InstantSource.system(), time)) {
+            assertThat(StartClaims.claim(informed, new PodState(), new PodReports(world.client, events))).isEmpty();
+        }
+        assertThat(world.get("withdrawn")).matches(StartClaim::isWithdrawn);
+
+        world.create(
+                NodeFixture.pod("web", "true").editMetadata().addToAnnotations(StartClaim.FAILOVER, "*").endMetadata());
+        assertThat(world.awaitReady("web")).matches(StartClaim::isMade);
+    }
+
+    @Test
+    void aRunThatMayHaveStartedIsNotStartedAgain() throws Exception {
+        world.leave();
+        world.create(NodeFixture.pod("lost", "true").editMetadata().addToAnnotations(StartClaim.IN_DOUBT, "true")
+                .endMetadata());
+        Pod claimed = world.create(NodeFixture.pod("claimed", "true").editMetadata().addNewOwnerReference()
+                .withApiVersion("batch/v1").withKind("Job").withName("job").withUid("job").endOwnerReference()
+                .endMetadata());
+        PodNotice.START_CLAIMED.set(claimed.getStatus(), "before a power cut");
+        world.client.resource(claimed).updateStatus();
+        world.comeBack();
+        for (String name : List.of("lost", "claimed")) {
+            assertThat(world.awaitPhase(name, "Failed").getStatus().getReason()).isEqualTo("MayHaveStarted");
+        }
     }
 
     @Test

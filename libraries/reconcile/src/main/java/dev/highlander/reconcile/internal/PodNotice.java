@@ -14,7 +14,9 @@ public enum PodNotice {
     /** A run's command has exited, and the run waits for the processes that it has started. */
     PROCESSES_REMAIN("ProcessesRemain"),
     /** A container runs without the volume of a claim at its mount path. */
-    CLAIM_NOT_MOUNTED("ClaimNotMounted");
+    CLAIM_NOT_MOUNTED("ClaimNotMounted"),
+    /** The node may have started the pod; see {@link StartClaim}. */
+    START_CLAIMED("StartClaimed");
 
     private final String reason;
     private final String type;

@@ -19,7 +19,14 @@ public record Attempt(
         @Field(doc = "Why it did not succeed, in one word.") Cause cause,
         @Field(doc = "The exit code; -1 if there is none.") int exitCode,
         @Field(doc = "Why it did not succeed.") String message,
-        @Field(doc = "The start and end of its output with timestamps, if they are kept.") String output) {
+        @Field(doc = "The start and end of its output with timestamps, if they are kept.") String output,
+        @Field(doc = "The server on which a host program ran.") String server) {
+
+    /** Without a server. */
+    public Attempt(String id, String pod, String container, String startedAt, String finishedAt, RunResult result,
+            Cause cause, int exitCode, String message, String output) {
+        this(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, output, "");
+    }
 
     /** Why an attempt did not succeed. */
     public enum Cause {
@@ -36,17 +43,18 @@ public record Attempt(
         finishedAt = requireNonNullElse(finishedAt, "");
         message = requireNonNullElse(message, "");
         output = requireNonNullElse(output, "");
+        server = requireNonNullElse(server, "");
         result = requireNonNullElse(result, RunResult.Running);
         cause = requireNonNullElse(cause, Cause.None);
     }
 
     /** A copy with another outcome. */
     public Attempt with(RunResult outcome, Cause why, String text) {
-        return new Attempt(id, pod, container, startedAt, finishedAt, outcome, why, exitCode, text, output);
+        return new Attempt(id, pod, container, startedAt, finishedAt, outcome, why, exitCode, text, output, server);
     }
 
     /** A copy with other log lines. */
     public Attempt withOutput(String lines) {
-        return new Attempt(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, lines);
+        return new Attempt(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, lines, server);
     }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "runs", mixinStandardHelpOptions = true, description = "Lists the runs of all cron jobs, or of one, with their attempts, duration and cause, the newest first.", footer = {
     "", "Examples:", "  highlander runs                              all jobs, in the last 24 hours",
     "  highlander runs --since 7d --result failed", "  highlander runs backup                       its whole history",
-    "  highlander runs backup -o wide               with a row for each attempt",
+    "  highlander runs backup -o wide               with a row for each attempt, and its server",
     "  highlander logs backup --run backup-29979480", "",
     "Exit code 0, 1 if it is no cron job or a history cannot be read, 2 for a usage error or an unreachable controller."})
 public final class RunsCommand extends ConsoleCommand {
@@ -137,7 +137,9 @@ public final class RunsCommand extends ConsoleCommand {
                     Integer.toString(run.attemptCount()), run.result().name(), parameters(run), cause(run)));
             for (int i = 0; output.form == OutputOptions.Form.wide && i < run.attempts().size(); i++) {
                 Attempt attempt = run.attempts().get(i);
-                table.row(row(showsParameters, "", "  attempt " + number(run, i), "", time(attempt.startedAt(), "-"),
+                String server = attempt.server().isEmpty() ? "" : " on " + attempt.server();
+                table.row(row(showsParameters, "", "  attempt " + number(run, i) + server, "",
+                        time(attempt.startedAt(), "-"),
                         duration(attempt.startedAt(), attempt.finishedAt(), attempt.result()),
                         "", attempt.result().name(), "", attempt.message()));
             }

@@ -107,7 +107,7 @@ function attempts(run) {
   return h('div', { class: 'exit' },
     h('ol', { class: 'attempts' }, numbered(run).map((attempt) => h('li', {},
       h('button', { class: 'act', type: 'button', 'data-attempt': attempt.number, 'aria-pressed': String(attempt.number === chosen) }, `Attempt ${attempt.number}`),
-      runBadge(attempt), h('span', { class: 'note' }, runStart(attempt), ' · ', runDuration(attempt), attempt.message ? ` · ${attempt.message}` : '')))),
+      runBadge(attempt), h('span', { class: 'note' }, runStart(attempt), ' · ', runDuration(attempt), attempt.server ? ` · ${attempt.server}` : '', attempt.message ? ` · ${attempt.message}` : '')))),
     opened.text ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Output of the attempt' }, opened.text) : h('p', { class: 'note' }, opened.note ?? 'Loading…'));
 }
 

@@ -23,7 +23,9 @@ final class OutdatedJobs {
     private OutdatedJobs() {}
 
     static boolean needsReplacement(CronState state, Run run) {
-        return run.held() ? isHeldOnOldSpec(state, run) : isStuckOnOldSpec(state, run) && run.mayRetry();
+        return run.held()
+                ? !run.isInDoubt() && isHeldOnOldSpec(state, run)
+                : isStuckOnOldSpec(state, run) && run.mayRetry();
     }
 
     /** A scheduled run that never started counts as a late time, so that a corrected spec starts no flood. */

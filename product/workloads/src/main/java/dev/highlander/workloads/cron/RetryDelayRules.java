@@ -1,9 +1,10 @@
 package dev.highlander.workloads.cron;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
-import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
@@ -19,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * {@link AdmitStep} holds it until the pause is over. The run thus always has a Job, which keeps other runs out.
  */
 final class RetryDelayRules {
-    /** Annotation: when the pause before this attempt ends. */
-    static final String NOT_BEFORE = "highlander.plexobject.io/not-before";
     /** Annotation that begins with the result that the history has for the Job's run. */
     private static final String RECORDED = "highlander.plexobject.io/recorded";
 
@@ -38,26 +37,20 @@ final class RetryDelayRules {
         return !reportedAsEnded && run.outcome().result().isFailure() && !run.outcome().exceededDeadline();
     }
 
-    /** Passes the run's limits and pause on to its next Job. Until its first attempt, the template's limits apply. */
-    static void passOn(Run old, Job next, Instant now) {
+    /** When the Job that follows {@code old} may start; null if it need not wait. */
+    static @Nullable Instant endOfPause(Run old, Instant now) {
         DelayedRetries retries = DelayedRetries.of(old.job());
-        int attempts = old.outcome().attemptCount();
-        if (retries == null || attempts == 0) {
-            return;
+        if (retries == null || old.outcome().attemptCount() == old.earlierAttempts()) {
+            return old.state().notBefore();
         }
-        retries.applyTo(next.getMetadata(), next.getSpec());
-        String notBefore = old.annotation(NOT_BEFORE);
-        if (attempts > old.earlierAttempts()) {
-            // Kubernetes rounds the end down to a second.
-            Instant ended = old.finished() ? Collections.min(List.of(old.finishedAt().plusSeconds(1), now)) : now;
-            notBefore = ended.plusSeconds(retries.delaySeconds()).toString();
-        }
-        next.getMetadata().getAnnotations().put(NOT_BEFORE, notBefore);
+        // Kubernetes rounds the end down to a second.
+        Instant ended = old.finished() ? Collections.min(List.of(old.finishedAt().plusSeconds(1), now)) : now;
+        return ended.plusSeconds(retries.delaySeconds());
     }
 
     /** When a held retry is admitted: after its pause, or at the run's deadline if that is earlier. */
     static Instant admissionTime(Run run) {
-        Instant notBefore = Timestamps.orEpoch(run.annotation(NOT_BEFORE));
+        Instant notBefore = requireNonNullElse(run.state().notBefore(), Instant.EPOCH);
         Instant deadline = deadline(run);
         return deadline != null && deadline.isBefore(notBefore) ? deadline : notBefore;
     }

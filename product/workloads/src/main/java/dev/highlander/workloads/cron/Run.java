@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
@@ -27,21 +28,13 @@ import org.jspecify.annotations.Nullable;
 /** A Job of a cron job. */
 public record Run(Job job) {
     /** Annotation: the uid of the Job that this one repeats. */
-    public static final String RETRY_OF = "highlander.plexobject.io/retry-of";
+    public static final String RETRY_OF = RunState.PREVIOUS_JOB;
     /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
     public static final String COMPLETED = "highlander.plexobject.io/completed";
     static final String BACKFILL = "highlander.plexobject.io/backfill";
     /** Annotation of the Jobs for a time of the backlog: the name of the first of them, by which the record knows them. */
     static final String FIRST_JOB = "highlander.plexobject.io/first-job";
-    /** Annotation: how many attempts the earlier Jobs of its run have made. */
-    static final String ATTEMPT = "highlander.plexobject.io/attempt";
     static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-    /** Annotations of a Job that repeats another: the name and the start of its run, and the ids of the attempts that it has taken over. */
-    static final String RUN = "highlander.plexobject.io/run";
-    static final String RUN_STARTED = "highlander.plexobject.io/run-started";
-    static final String INHERITED = "highlander.plexobject.io/inherited-attempts";
-    /** Annotation of a Job that replaces one which was never admitted: when its run began to wait. */
-    static final String WAITING_SINCE = "highlander.plexobject.io/waiting-since";
     /** Annotation: the template's limits when the Job was created. A webhook may change those in its spec. */
     static final String LIMITS = "highlander.plexobject.io/limits";
 
@@ -110,7 +103,16 @@ public record Run(Job job) {
 
     /** Whether it is the next attempt of a run with a {@code retryDelay}, and has yet to be admitted. */
     boolean isBetweenAttempts() {
-        return !annotation(RetryDelayRules.NOT_BEFORE).isEmpty() && held() && !isStopRequested() && !deleting();
+        return state().notBefore() != null && held() && !isStopRequested() && !deleting();
+    }
+
+    RunState state() {
+        return RunState.of(job);
+    }
+
+    /** Whether any of its attempts may have started among changes that the database has lost. */
+    boolean isInDoubt() {
+        return StartClaim.isInDoubt(job.getSpec().getTemplate().getMetadata());
     }
 
     RunOutcome outcome() {
@@ -123,7 +125,7 @@ public record Run(Job job) {
 
     /** Whether an attempt is of a Job that this one repeats. */
     boolean inherits(Attempt attempt) {
-        return annotation(INHERITED).contains(attempt.id());
+        return state().attemptIds().contains(attempt.id());
     }
 
     String uid() {
@@ -144,7 +146,7 @@ public record Run(Job job) {
 
     /** Whether an earlier Job of its run was admitted. */
     boolean isRetry() {
-        return !annotation(RETRY_OF).isEmpty() && annotation(WAITING_SINCE).isEmpty();
+        return state().isRetry();
     }
 
     /** Whether it is for a backfill, or to catch up. */
@@ -217,7 +219,7 @@ public record Run(Job job) {
     }
 
     int earlierAttempts() {
-        return annotation(ATTEMPT).matches("[0-9]{1,9}") ? Integer.parseInt(annotation(ATTEMPT)) : 0;
+        return state().attempts();
     }
 
     /** Whether it has ended, but its run goes on in another Job. */
@@ -228,7 +230,7 @@ public record Run(Job job) {
     boolean mayRetry() {
         DelayedRetries delayed = DelayedRetries.of(job);
         long retriesOfRun = delayed == null ? (long) earlierAttempts() + backoffLimit() : delayed.backoffLimit();
-        return !isStopRequested() && outcome().attemptCount() <= retriesOfRun;
+        return !isStopRequested() && !isInDoubt() && outcome().attemptCount() <= retriesOfRun;
     }
 
     /** Null for a manual run. */
@@ -278,12 +280,13 @@ public record Run(Job job) {
     }
 
     String runName() {
-        return annotation(RUN).isEmpty() ? name() : annotation(RUN);
+        String first = state().name();
+        return first.isEmpty() ? name() : first;
     }
 
     /** When its run was first admitted; before that, when it began to wait. */
     Instant runStartedAt() {
-        Instant inherited = time(annotation(held() && !isRetry() ? WAITING_SINCE : RUN_STARTED));
+        Instant inherited = held() && !isRetry() ? state().waitingSince() : state().startedAt();
         return inherited == null ? startedAt() : inherited;
     }
 

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.resources.RestartPolicy;
-import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Builds the Jobs of runs from the CronJob's present template. {@link Run} reads them. */
 final class RunJobs {
@@ -57,12 +55,16 @@ final class RunJobs {
 
     /** The Job that continues a run with its remaining attempts. It is named after the old uid, so there is only one. */
     static Job successor(CronState state, Run old) {
-        Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()), inheritedAnnotations(old));
-        // Changed defaults apply until the run's first attempt.
+        Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()),
+                inheritedAnnotations(old, state.now()));
+        // Changed defaults and limits apply until the run's first attempt.
         int attempts = old.outcome().attemptCount();
         RunParameters.override(job,
                 attempts == 0 ? RunParameters.overrides(old.job()) : RunParameters.values(old.job()));
-        RetryDelayRules.passOn(old, job, state.now());
+        DelayedRetries limits = DelayedRetries.of(old.job());
+        if (limits != null && attempts > 0) {
+            limits.applyTo(job.getMetadata(), job.getSpec());
+        }
         int retries = Math.max(0, new Run(job).backoffLimit() - attempts);
         job.getSpec().setBackoffLimit(retries);
         if (retries == 0) {
@@ -82,15 +84,8 @@ final class RunJobs {
                 + ",activeDeadlineSeconds=" + Objects.toString(template.getSpec().getActiveDeadlineSeconds(), "");
     }
 
-    private static Map<String, String> inheritedAnnotations(Run old) {
-        RunOutcome outcome = old.outcome();
-        Map<String, String> annotations = new TreeMap<>();
-        annotations.put(Run.RETRY_OF, old.uid());
-        annotations.put(Run.RUN, old.runName());
-        annotations.put(old.held() && !old.isRetry() ? Run.WAITING_SINCE : Run.RUN_STARTED,
-                old.runStartedAt().toString());
-        annotations.put(Run.ATTEMPT, Integer.toString(outcome.attemptCount()));
-        annotations.put(Run.INHERITED, outcome.attempts().stream().map(Attempt::id).collect(Collectors.joining(",")));
+    private static Map<String, String> inheritedAnnotations(Run old, Instant now) {
+        Map<String, String> annotations = RunState.after(old, now).annotations();
         annotations.put(JobAttempts.ANNOTATION, JobAttempts.toStore(old.job()));
         Instant time = old.scheduledTime();
         if (time != null) {

@@ -41,6 +41,9 @@ import dev.highlander.workloads.internal.pipeline.notify.WorkloadObserver;
 import dev.highlander.workloads.internal.pipeline.observe.ConfigMapDigests;
 import dev.highlander.workloads.internal.pipeline.status.StatusWriter;
 import dev.highlander.workloads.internal.pipeline.timeline.TimelineWriter;
+import dev.highlander.workloads.internal.servers.BootStarts;
+import dev.highlander.workloads.internal.servers.ServerPlacement;
+import dev.highlander.workloads.internal.servers.UnplacedPrograms;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -55,7 +58,10 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
             Consumer<WorkloadKey> requeue) {
         LeaderApi leader = new LeaderApi(new ApiWriter(context.client, authority, context.settings),
                 new ApiReader(context.client), new EventRecorder(events, context.listener), new WorkloadMemory());
-        PodPlacement placement = new PodPlacement(context.guards, context.settings.guard().architectures());
+        ServerPlacement servers = new ServerPlacement(leader, context.cache, context.guards, context.heartbeats,
+                context.clock);
+        PodPlacement placement = new PodPlacement(context.guards, context.settings.guard().architectures(),
+                servers::steer);
         StorageReader storage = new StorageReader(context.client, VolumeClassifier.of(context.settings.guard()));
         ClusterCache cache = new ClusterCache(storage, context.time);
         FailoverController failovers = new FailoverController(key -> target(context, key),
@@ -76,7 +82,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 context.time);
         AttemptReporter attempts = new AttemptReporter(leader, context.cache.exits(), context.listener,
                 context.clock.instant());
-        return new LeaderComponents(declared(context, leader, failovers, placement, runs, attempts, forget),
+        return new LeaderComponents(declared(context, leader, failovers, placement, servers, runs, attempts, forget),
                 new RolloutReconciler(leader, context.injected), failovers,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
@@ -102,7 +108,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
 
     private static WorkloadReconciler declared(ControllerContext context, LeaderApi leader,
             FailoverController failovers,
-            PodPlacement placement, RunRecorder runs, AttemptReporter attempts, Consumer<WorkloadKey> forget) {
+            PodPlacement placement, ServerPlacement servers, RunRecorder runs, AttemptReporter attempts,
+            Consumer<WorkloadKey> forget) {
         WorkloadSettings settings = context.settings;
         StatusWriter status = new StatusWriter(leader, context.cache, context.statuses, context.metrics,
                 context.listener);
@@ -118,7 +125,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         new ImageConfigs(leader, context.records, context.registries, architectures, context.time),
                         context.guards, context.watchedLeases, context.time),
                 new PrePuller(leader, context.records, architectures, context.time),
-                failovers,
+                failovers, servers, new BootStarts(leader, context.records),
+                new UnplacedPrograms(leader, settings.singleServer()),
                 new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
                         context.listener),
                 Map.of(WorkloadKind.CRON_JOB,

@@ -24,6 +24,9 @@ import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.internal.servers.BootStarts;
+import dev.highlander.workloads.internal.servers.ServerPlacement;
+import dev.highlander.workloads.internal.servers.UnplacedPrograms;
 import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -45,12 +48,14 @@ import org.slf4j.LoggerFactory;
  * <li>Refresh the guard's report, take a snapshot, and plan.
  * <li>Claim the custom resource, save the record and provision the guard, so that none of them lags behind the pods.
  * <li>Pass the workload on to the {@link FailoverController}, also if a step has failed.
+ * <li>Place the pods of a host program, or let it start again after a reboot.
  * <li>Apply the plan. If no object has changed, let the kind supervise its pods.
  * <li>Write the status, also if a step has failed.
  * </ol>
  */
 record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDigests configMaps, Restores restores,
         Bookkeeper books, GuardProvisioner provisioner, PrePuller prePuller, FailoverController failovers,
+        ServerPlacement servers, BootStarts boots, UnplacedPrograms unplaced,
         PlanExecutor executor, Map<WorkloadKind, KindSupervisor> supervisors) {
     private static final Logger log = LoggerFactory.getLogger(WorkloadReconciler.class);
 
@@ -83,7 +88,8 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         if (guard.isGuarded()) {
             failovers.follow(key, handoff(claimed, claimed.observed().pods()));
         }
-        return apply(claimed, prepared, guard, config);
+        unplaced.check(claimed);
+        return apply(claimed, boots.supervise(claimed, servers.supervise(claimed, prepared)), guard, config);
     }
 
     /** Writes the status of a workload whose reconciliation has failed. A failure of that is added to the error. */

@@ -37,7 +37,7 @@ final class PodOwners {
                 .withAnnotations(shape.annotations()).endMetadata().withNewSpec()
                 // Unless told so, a job makes its next pod while the last one still ends.
                 .withPodReplacementPolicy("Failed")
-                .withTemplate(HostPod.of(shape.pod(spec.restartPolicy()), spec))
+                .withTemplate(ServerFields.applyTo(HostPod.of(shape.pod(spec.restartPolicy()), spec), spec))
                 .endSpec().endJobTemplate().endSpec().build();
         RunPolicy.write(key, spec, cron);
         return cron;

@@ -66,7 +66,7 @@ public final class Renderer {
     /** A process is one pod, whose name is a function of the workload's, so that a second one cannot exist. */
     private static Pod pod(WorkloadKey key, ProcessSpec spec, RenderIdentity identity) {
         PodShape shape = new PodShape(key, spec.template(), identity, Optional.empty(), List.of());
-        PodTemplateSpec template = HostPod.of(shape.pod(spec.restartPolicy()), spec);
+        PodTemplateSpec template = ServerFields.applyTo(HostPod.of(shape.pod(spec.restartPolicy()), spec), spec);
         Map<String, String> labels = new TreeMap<>(template.getMetadata().getLabels());
         labels.put(Marks.CONTROLLER_ID, identity.controllerId());
         Pod pod = new Pod();

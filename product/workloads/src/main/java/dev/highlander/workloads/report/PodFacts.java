@@ -1,6 +1,7 @@
 package dev.highlander.workloads.report;
 
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
@@ -202,6 +203,16 @@ public record PodFacts(Pod pod) {
     }
 
     private String explain(String schedulerMessage) {
+        String server = HostProgram.isIn(pod.getSpec())
+                ? pod.getSpec().getNodeSelector().get("kubernetes.io/hostname")
+                : null;
+        if (server != null) {
+            return "it waits for server " + server + "; `highlander servers` lists the servers. " + schedulerMessage;
+        }
+        if (StartClaim.isRequired(pod) && schedulerMessage.contains("node affinity/selector")) {
+            return "`failover` needs a matching server on which root runs `highlander up --runtime process`, 0.8.0 or later. "
+                    + schedulerMessage;
+        }
         if (HostProgram.isIn(pod.getSpec()) && schedulerMessage.contains("node affinity/selector")) {
             return "`image` is missing, so it is a host program, which needs a matching node of `highlander up --runtime process`;"
                     + " anywhere else, set `image`. " + schedulerMessage;

@@ -205,7 +205,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
                 if (cluster.webhookOutages > 0) {
                     throw new KubernetesClientException("failed calling webhook");
                 }
-                new PodPlacement(current.cache, List.of()).steer(KEY, pod.getSpec());
+                new PodPlacement(current.cache, List.of(), (_, _) -> {}).steer(KEY, pod);
                 pod.getSpec().setSchedulingGates(List.of());
             }
             case GuardAction.RemovePod remove -> {

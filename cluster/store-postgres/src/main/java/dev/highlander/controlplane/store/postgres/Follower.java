@@ -35,6 +35,7 @@ final class Follower implements AutoCloseable {
     private final SnapshotTable snapshots;
     private final Replica replica;
     private final Outage outage;
+    private final RecoveryWriter recovery;
     private final LazyConnection line;
     private final Thread thread;
 
@@ -54,7 +55,9 @@ final class Follower implements AutoCloseable {
     private LogIdentityListener identityListener = _ -> {};
     private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
 
-    Follower(LogDatabase database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
+    Follower(LogDatabase database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage,
+            RecoveryWriter recovery) {
+        this.recovery = recovery;
         this.database = database;
         this.table = table;
         this.snapshots = snapshots;
@@ -272,7 +275,10 @@ final class Follower implements AutoCloseable {
                             + " server reload'",
                     from.revision());
         }
-        Replica.State state = table.replay(line, replica, snapshots.load(line));
+        Replica.State snapshot = snapshots.load(line);
+        Replica.State state = lost
+                ? recovery.run(line, snapshot, from.revision(), replica.state().root())
+                : table.replay(line, replica, snapshot);
         replica.restart(state, lost);
     }
 

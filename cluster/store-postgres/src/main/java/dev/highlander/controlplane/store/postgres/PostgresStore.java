@@ -4,11 +4,13 @@ import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import dev.highlander.controlplane.store.sequence.SequencedStore;
 import dev.highlander.controlplane.store.timeline.Timeline;
 import io.lettuce.core.RedisURI;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
@@ -38,7 +40,7 @@ public final class PostgresStore {
      *     what to do
      */
     public static Store open(PostgresStoreConfig config, StoreOptions options) {
-        return open(config, new LastSeen(null, options.clock()), options);
+        return open(config, new LastSeen(null, options.clock()), options, LossRecovery.NONE);
     }
 
     /**
@@ -50,16 +52,22 @@ public final class PostgresStore {
      * @throws StoreException if the database is unusable or unreachable
      */
     public static Store open(PostgresStoreConfig config, Path memory, StoreOptions options) {
-        return open(config, new LastSeen(memory, options.clock()), options);
+        return open(config, memory, options, LossRecovery.NONE);
     }
 
-    private static Store open(PostgresStoreConfig config, LastSeen lastSeen, StoreOptions options) {
+    /** The same, and repairs the objects after a loss of changes. The type of its last parameter is no API. */
+    public static Store open(PostgresStoreConfig config, Path memory, StoreOptions options, LossRecovery recovery) {
+        return open(config, new LastSeen(memory, options.clock()), options, recovery);
+    }
+
+    private static Store open(PostgresStoreConfig config, LastSeen lastSeen, StoreOptions options,
+            LossRecovery recovery) {
         LogDatabase database = new LogDatabase(config);
         long began = options.clock().getAsLong();
         for (boolean told = false;; told = true) {
             try {
                 Schema.ensure(database);
-                return open(database, lastSeen, options);
+                return open(database, lastSeen, options, recovery);
             } catch (SQLException e) {
                 boolean mayRetry = options.clock().getAsLong() - began < config.startPatience().toNanos();
                 if (!mayRetry || LogDatabase.isForGood(e) || Thread.currentThread().isInterrupted()) {
@@ -73,19 +81,27 @@ public final class PostgresStore {
         }
     }
 
-    private static Store open(LogDatabase database, LastSeen lastSeen, StoreOptions options) throws SQLException {
+    private static Store open(LogDatabase database, LastSeen lastSeen, StoreOptions options, LossRecovery recovery)
+            throws SQLException {
         PostgresStoreConfig config = database.config();
         LogTable table = new LogTable(database);
         SnapshotTable snapshots = new SnapshotTable(database);
         Replica.State state;
+        Optional<Revision> lost;
         try (LazyConnection line = new LazyConnection(database)) {
-            requireKnown(config, table, lastSeen, line);
+            lost = requireKnown(config, table, lastSeen, line);
             state = snapshots.load(line);
         }
         Timeline timeline = new Timeline(state.root(), options);
         Replica replica = new Replica(timeline, state.position().batch());
+        RecoveryWriter writer = new RecoveryWriter(recovery, table, replica, options.clock());
+        if (lost.isPresent()) {
+            try (LazyConnection line = new LazyConnection(database)) {
+                replica.restart(writer.run(line, state, lost.get(), null), true);
+            }
+        }
         Outage unreachable = new Outage("reaching the database", options.clock());
-        Follower follower = new Follower(database, table, snapshots, replica, unreachable);
+        Follower follower = new Follower(database, table, snapshots, replica, unreachable, writer);
         Outage hearing = new Outage("receiving change notifications", options.clock());
         RedisURI events = config.events();
         ChangeNotifier notifier = events == null
@@ -115,15 +131,18 @@ public final class PostgresStore {
     /**
      * Fails if the database has lost changes that this server saw, unless the loss is accepted. Clients may have seen
      * them too.
+     *
+     * @return the last revision that this server saw, if its loss was accepted
      */
-    private static void requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen, LazyConnection line)
+    private static Optional<Revision> requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen,
+            LazyConnection line)
             throws SQLException {
         Position before = lastSeen.read().orElse(null);
         OptionalLong newest = before == null
                 ? OptionalLong.empty()
                 : line.call(connection -> table.lost(connection, before));
         if (before == null || newest.isEmpty()) {
-            return;
+            return Optional.empty();
         }
         Revision seen = before.revision();
         if (!config.acceptLoss()) {
@@ -131,5 +150,6 @@ public final class PostgresStore {
         }
         boolean _ = line.call(connection -> table.leap(connection, seen, "leap"));
         LOG.warn("store=postgres event=loss-accepted revision={} database={}", seen, config);
+        return Optional.of(seen);
     }
 }

@@ -6,11 +6,13 @@ import static dev.highlander.controlplane.store.contract.Samples.document;
 import static dev.highlander.controlplane.store.contract.Samples.key;
 import static dev.highlander.controlplane.store.contract.Samples.present;
 import static dev.highlander.controlplane.store.contract.Samples.text;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.CompactedException;
+import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Event;
 import dev.highlander.controlplane.store.Key;
@@ -18,7 +20,9 @@ import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.Watch;
+import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import dev.highlander.testkit.FaultProxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,10 +30,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that starts or reconnects loads the newest snapshot and replays the log after it. */
 @Tag("integration")
@@ -206,6 +215,36 @@ class RestartTest {
         assertThat(opened.getLast().latest().revision().value()).isGreaterThan(seen.value() + 1000);
         opened.removeLast().close();
         PostgresStore.open(server.config(database).build(), memory, StoreOptions.defaults()).close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRecoveryWritesBeforeClientsSeeTheOlderData(boolean restarted, @TempDir Path folder) throws Exception {
+        Key record = key("default", "record");
+        Key lost = key("default", "lost");
+        AtomicBoolean remembered = new AtomicBoolean();
+        LossRecovery recovery = (current, loss) -> {
+            remembered.set(loss.known() != null && loss.known().get(lost) != null);
+            Document any = requireNonNull(current.get(key("default", "kept"))).document();
+            return current.get(record) == null ? Optional.of(List.of(Change.create(record, any))) : Optional.empty();
+        };
+        Supplier<Store> start = () -> PostgresStore.open(server.config(database).acceptLoss(true).build(),
+                folder.resolve("seen"), StoreOptions.defaults(), recovery);
+        opened.add(start.get());
+        add(opened.getLast(), key("default", "kept"));
+        add(opened.getLast(), lost);
+        if (restarted) {
+            opened.removeLast().close();
+        }
+        server.execute(database, "delete from highlander_log where revision > 1");
+        if (restarted) {
+            opened.add(start.get());
+        }
+
+        View first = opened.getLast().latest();
+        assertThat(first.get(lost)).isNull();
+        assertThat(first.get(record)).isNotNull();
+        assertThat(remembered.get()).isEqualTo(!restarted);
     }
 
     @Test

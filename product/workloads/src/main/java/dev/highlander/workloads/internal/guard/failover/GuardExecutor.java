@@ -66,7 +66,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 log.debug("a pod stays until its exit is recorded workload=\"{}\"", key);
             case GuardAction.OpenGate(Pod cached) -> {
                 Pod pod = new PodBuilder(cached).build();
-                placement.steer(key, pod.getSpec());
+                placement.steer(key, pod);
                 api.openGate(pod);
             }
             case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {

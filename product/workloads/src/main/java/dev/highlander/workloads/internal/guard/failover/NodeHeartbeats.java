@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Tells whether a kubelet has missed a heartbeat. A node's clock may be wrong, so this times on the leader's own clock how long the kubelet's Lease has
@@ -32,8 +33,8 @@ public final class NodeHeartbeats implements AutoCloseable {
 
     /** A heartbeat, and when the leader first saw it. */
     private record Seen(Heartbeat heartbeat, long at) {
-        boolean isOverdueAt(long now) {
-            return now - at > heartbeat.timeout().toNanos();
+        boolean isOverdueAt(long now, Function<Heartbeat, Duration> timeout) {
+            return now - at > timeout.apply(heartbeat).toNanos();
         }
     }
 
@@ -57,14 +58,20 @@ public final class NodeHeartbeats implements AutoCloseable {
 
     /** False if the kubelet has no Lease, or the controller may not read it. The time before the end of an outage of the API server does not count. */
     public boolean isOverdue(String node) {
+        return isOverdue(node, Heartbeat::timeout);
+    }
+
+    /** The same with another timeout. */
+    public boolean isOverdue(String node, Function<Heartbeat, Duration> timeout) {
         long askedAt = time.nanos();
         Seen last = byNode.get(node);
-        if (last != null && !last.isOverdueAt(askedAt)) {
+        if (last != null && !last.isOverdueAt(askedAt, timeout)) {
             return false;
         }
         Heartbeat current = reads.heartbeat(node).orElse(null);
-        return current != null && observe(node, current).isOverdueAt(askedAt)
-                && leases.connectedSince().map(since -> new Seen(current, since).isOverdueAt(askedAt)).orElse(true);
+        return current != null && observe(node, current).isOverdueAt(askedAt, timeout)
+                && leases.connectedSince().map(since -> new Seen(current, since).isOverdueAt(askedAt, timeout))
+                        .orElse(true);
     }
 
     @Override

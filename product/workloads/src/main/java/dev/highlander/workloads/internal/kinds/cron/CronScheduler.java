@@ -50,6 +50,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private static final Duration WHILE_ACTIVE = Duration.ofSeconds(5);
     /** The events of a group's other members do not requeue this workload. */
     private static final Duration GROUP_POLL = Duration.ofSeconds(1);
+    private static final Duration LATE = Duration.ofSeconds(5);
     private static final int MAX_ACTIONS = 16;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -111,6 +112,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
                         Optional.of(WHILE_ACTIVE));
             }
+            if (action instanceof CronAction.Create(Job job, String _) && restsOnStaleRecord(state, job, record)) {
+                return again(Plan.SOON);
+            }
             HasMetadata result;
             try {
                 result = apply(state, record, action);
@@ -155,6 +159,16 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private static boolean removesPods(CronAction action) {
         return action instanceof CronAction.Delete || action instanceof CronAction.Complete
                 || action instanceof CronAction.Stop;
+    }
+
+    /** A time that is late may have been started or given up by a write that the cache does not show yet, as after an outage. */
+    private boolean restsOnStaleRecord(CronState state, Job job, Optional<WorkloadRecord> cached) {
+        Instant scheduled = new Run(job).summary().scheduledAt().orElse(null);
+        if (scheduled == null || state.now().isBefore(scheduled.plus(state.delay()).plus(LATE))) {
+            return false;
+        }
+        return !records.read(leader.reader(), snapshot.key()).map(WorkloadRecord::getSpec)
+                .equals(cached.map(WorkloadRecord::getSpec));
     }
 
     private boolean canStore(CronState state, RunHistory history) {

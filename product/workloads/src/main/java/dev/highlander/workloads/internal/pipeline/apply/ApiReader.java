@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
@@ -12,6 +13,7 @@ import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +54,18 @@ public record ApiReader(KubernetesClient client) {
             return leaseObject(namespace, name).read();
         } catch (IOException e) {
             throw ClientApi.unchecked(namespace + "/" + name, e);
+        }
+    }
+
+    /** The nodes that run host programs; none if the controller may not list nodes. */
+    public List<Node> hostNodes() {
+        try {
+            return client.nodes().withLabel(HostProgram.NODE_LABEL).list().getItems();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == 403) {
+                return List.of();
+            }
+            throw e;
         }
     }
 

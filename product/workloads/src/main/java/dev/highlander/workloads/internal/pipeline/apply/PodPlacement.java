@@ -1,22 +1,34 @@
 package dev.highlander.workloads.internal.pipeline.apply;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Steers a guarded pod that is not scheduled yet.
+ * Steers a pod that is not scheduled yet.
  *
  * @param architectures those of the guard's image
+ * @param failover steers the pods of host programs with {@code failover}
  */
-public record PodPlacement(GuardCache guards, List<String> architectures) {
+public record PodPlacement(GuardCache guards, List<String> architectures, BiConsumer<WorkloadKey, Pod> failover) {
+
+    public void steer(WorkloadKey key, Pod pod) {
+        if (StartClaim.isRequired(pod)) {
+            failover.accept(key, pod);
+        } else {
+            steerGuarded(key, pod.getSpec());
+        }
+    }
     /** Makes it avoid every suspect node, and its workload's own lost nodes most: after an outage of the API server, all are suspect. */
-    public void steer(WorkloadKey key, PodSpec pod) {
+    private void steerGuarded(WorkloadKey key, PodSpec pod) {
         if (GuardedPod.isGuarded(pod)) {
             Set<String> own = guards.of(key).lostNodes();
             Set<String> all = new HashSet<>(guards.suspectNodes());

@@ -7,6 +7,7 @@ import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
@@ -110,7 +111,7 @@ public final class Attempts {
         return attempt.result().hasEnded()
                 ? attempt
                 : attempt.with(RunResult.Interrupted, Cause.NodeLost,
-                        "its pod was removed before its node reported an exit");
+                        onServer(attempt) + "its pod was removed before its node reported an exit");
     }
 
     /** What is wrong with a container in this state: a failure, or why it cannot start. */
@@ -128,9 +129,12 @@ public final class Attempts {
     }
 
     private Optional<Attempt> current() {
+        if (StartClaim.isWithdrawn(pod.pod())) {
+            return Optional.empty();
+        }
         Optional<ContainerState> state = containerStatus.map(ContainerStatus::getState);
         Optional<Attempt> ended = state.flatMap(Attempts::exit).map(end -> exited(end, restarts)).or(this::withoutExit);
-        return ended.map(attempt -> Interruptions.apply(attempt, pod.pod(), job))
+        return ended.map(attempt -> namingServer(Interruptions.apply(attempt, pod.pod(), job)))
                 .or(() -> state.map(ContainerState::getRunning)
                         .map(running -> attempt(restarts, running.getStartedAt(), "", NO_EXIT_CODE)
                                 .with(RunResult.Running, Cause.None, PodNotice.PROCESSES_REMAIN.messageOf(pod.pod()))));
@@ -141,7 +145,7 @@ public final class Attempts {
         return containerStatus.filter(each -> !Objects.equals(each.getState(), each.getLastState()))
                 .flatMap(each -> exit(each.getLastState()))
                 .filter(_ -> current.isEmpty() || restarts > 0)
-                .map(end -> exited(end, current.isEmpty() ? restarts : restarts - 1));
+                .map(end -> namingServer(exited(end, current.isEmpty() ? restarts : restarts - 1)));
     }
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
@@ -219,7 +223,24 @@ public final class Attempts {
         String start = Stream.of(text(startedAt), text(finishedAt), text(metadata.getCreationTimestamp()))
                 .filter(time -> !time.isEmpty() && !time.startsWith("1970")).findFirst().orElse("");
         return new Attempt(metadata.getUid() + "/" + index, metadata.getName(), container, start, text(finishedAt),
-                RunResult.Running, Cause.None, exitCode, "", "");
+                RunResult.Running, Cause.None, exitCode, "", "", server());
+    }
+
+    private String server() {
+        PodSpec spec = pod.pod().getSpec();
+        return HostProgram.isIn(spec) ? text(spec.getNodeName()) : "";
+    }
+
+    /** The cause of a program that may run on any server says on which it was. */
+    private Attempt namingServer(Attempt attempt) {
+        if (!StartClaim.isRequired(pod.pod()) || !attempt.result().isFailure()) {
+            return attempt;
+        }
+        return attempt.with(attempt.result(), attempt.cause(), onServer(attempt) + attempt.message());
+    }
+
+    private static String onServer(Attempt attempt) {
+        return attempt.server().isEmpty() ? "" : "on server " + attempt.server() + ", ";
     }
 
     private String subject() {

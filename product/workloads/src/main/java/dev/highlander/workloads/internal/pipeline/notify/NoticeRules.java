@@ -67,6 +67,11 @@ final class NoticeRules {
                 requireNonNullElse(cause, ""), List.of(),
                 Observation.Missed.NONE, Observation.Crashes.NONE, GuardStatus.NONE);
         NoticeRules rules = new NoticeRules(mark, seen, now, now);
+        if (problem == ServerProblem.CHANGES_LOST && cause != null) {
+            // A second loss gives up other times, so it is reported too.
+            String latest = Notice.of(problem.type, "", now, cause, "").cause();
+            rules.open.removeIf(earlier -> !earlier.cause().equals(latest));
+        }
         long since = rules.healthSince();
         if (cause != null) {
             rules.raise(problem.type, since, cause);

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 /** What a notice reports. The names are stored, and are the event types of the JSON format. */
 enum NoticeType {
+    ChangesLost("database lost changes"),
     RunFailed("failed"), RunTimedOut("timed out"), RunMissed("missed a run"), CrashLoop("crash-looping"),
     GaveUp("gave up"), RunStuck("stuck"),
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),

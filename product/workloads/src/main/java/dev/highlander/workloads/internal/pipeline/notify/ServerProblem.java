@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 /** A problem of the leader's process or machine, which belongs to no workload. */
 public enum ServerProblem {
     CONFIG_REJECTED(NoticeType.ConfigRejected, "the config file is accepted again"),
+    CHANGES_LOST(NoticeType.ChangesLost, "the database has lost no further changes"),
     LOW_DISK(NoticeType.LowDisk, "there is enough disk space again"),
     LOW_MEMORY(NoticeType.LowMemory, "there is enough memory again"),
     SERVER_UNREACHABLE(NoticeType.ServerUnreachable, "the servers reach each other again");

@@ -27,7 +27,7 @@ public enum Reason implements Cause {
     PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, StandbysStopped, Stopping, TokenOutdated, TokenReissued,
     Updated,
-    VolumeDetached;
+    NoServerChosen, VolumeDetached, Withdrawn;
 
     /** A fault with this reason. */
     public Fault fault(String message) {

@@ -1,0 +1,51 @@
+package dev.highlander.reconcile.internal;
+
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether the pod of a program with {@code failover} may have started.
+ *
+ * <ol>
+ * <li>Its node claims it by a conditional write of its status, and starts nothing before that has succeeded.
+ * <li>A node does not claim a pod that is being deleted.
+ * <li>So a pod that is deleted without a claim has never started. It is <em>withdrawn</em>, and is no attempt of its run.
+ * </ol>
+ */
+public final class StartClaim {
+    /** Annotation of the pods that need a claim: the preferred server, or {@link #ANY_SERVER}. */
+    public static final String FAILOVER = "highlander.plexobject.io/failover";
+    public static final String ANY_SERVER = "*";
+    /** Annotation of any run's pod: the database has lost changes, and the run may have started among them. */
+    public static final String IN_DOUBT = "highlander.plexobject.io/start-in-doubt";
+
+    private StartClaim() {}
+
+    public static boolean isRequired(Pod pod) {
+        return has(pod.getMetadata(), FAILOVER);
+    }
+
+    public static boolean isMade(Pod pod) {
+        return !PodNotice.START_CLAIMED.messageOf(pod).isEmpty();
+    }
+
+    /** Whether the pod needs a claim, and has none. */
+    public static boolean isMissing(Pod pod) {
+        return isRequired(pod) && !isMade(pod);
+    }
+
+    public static boolean isWithdrawn(Pod pod) {
+        return isMissing(pod) && pod.isMarkedForDeletion();
+    }
+
+    /** Of a pod or a pod template. */
+    public static boolean isInDoubt(@Nullable ObjectMeta pod) {
+        return has(pod, IN_DOUBT);
+    }
+
+    private static boolean has(@Nullable ObjectMeta metadata, String annotation) {
+        return metadata != null && metadata.getAnnotations() != null
+                && metadata.getAnnotations().containsKey(annotation);
+    }
+}

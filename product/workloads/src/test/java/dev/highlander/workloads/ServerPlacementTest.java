@@ -1,0 +1,192 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The leader and the Job controller with two servers. The test plays their nodes and the scheduler. */
+@Tag("integration")
+class ServerPlacementTest {
+    private static final Duration LONG_WAIT = Duration.ofMinutes(1);
+    private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true", HostProgram.FAILOVER_NODE_LABEL, "true",
+            "highlander.plexobject.io/api-port", "6443");
+
+    @AutoClose
+    private final WorkloadCluster cluster = new WorkloadCluster();
+    private final Set<String> seenPods = new HashSet<>();
+
+    ServerPlacementTest() throws InterruptedException {
+        for (String server : List.of("one", "two")) {
+            cluster.client
+                    .resource(new NodeBuilder().withNewMetadata().withName(server).withLabels(LABELS).endMetadata()
+                            .withNewStatus().withNewNodeInfo().withBootID("first").endNodeInfo()
+                            .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build())
+                    .create();
+            cluster.client.nodes().withName(server)
+                    .edit(node -> new NodeBuilder(node).editSpec().withTaints(List.of()).endSpec().build());
+            heartbeat(server);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Forbid", "Allow"})
+    void anUnclaimedRunLeavesASilentServerWithoutUsingAnAttempt(String policy) {
+        startRun("concurrencyPolicy: " + policy);
+        Pod first = nextPod();
+        assertThat(avoided(first)).containsExactly("two");
+        bind(first, "one");
+
+        silenceServerOne();
+        Pod second = nextPod();
+        assertThat(avoided(second)).containsExactly("one");
+        exit(claim(bind(second, "two")), 0);
+
+        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        assertThat(run().attemptCount()).isOne();
+        assertThat(run().attempts()).extracting(Attempt::server).containsExactly("two");
+    }
+
+    @Test
+    void aClaimedRunStaysOnItsSilentServer() {
+        startRun("concurrencyPolicy: Allow");
+        Pod claimed = claim(bind(nextPod(), "one"));
+        silenceServerOne();
+        cluster.leader().recheck(_ -> true);
+        cluster.pass(Duration.ZERO);
+        assertThat(cluster.all(Pod.class)).containsExactly(claimed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127, one", "1, two"})
+    void onlyAFailedStartSendsTheRetryToAnotherServer(int exitCode, String avoidedServer) {
+        startRun("backoffLimit: 1, retryDelay: 1s");
+        exit(claim(bind(nextPod(), "one")), exitCode);
+        await().atMost(LONG_WAIT).until(() -> run().message().contains("the next starts"));
+        assertThat(run().message()).contains("on server one, main exited with code " + exitCode);
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(avoided(nextPod())).containsExactly(avoidedServer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aProcessThatHasEndedStartsAgainOnlyAfterItsServersReboot(int exitCode) {
+        lead(WorkloadKind.PROCESS, "server: two, startAtBoot: true, maxRestarts: 0");
+        Pod first = bind(nextPod(), "two");
+        assertThat(first.getSpec().getNodeSelector()).containsEntry("kubernetes.io/hostname", "two");
+        exit(first, exitCode);
+        await().atMost(LONG_WAIT).until(() -> cluster.all(WorkloadRecord.class).stream()
+                .anyMatch(record -> record.getMetadata().getAnnotations().toString().contains("two first")));
+
+        reboot("one");
+        assertThat(cluster.all(Pod.class)).extracting(pod -> pod.getMetadata().getUid())
+                .containsExactlyElementsOf(seenPods);
+        reboot("two");
+        assertThat(nextPod().getMetadata().getAnnotations()).containsEntry(Marks.FAILURES, "0");
+    }
+
+    @Test
+    void aProgramWithNeitherFieldGetsAWarning() {
+        lead(WorkloadKind.PROCESS, "user: shop");
+        await().atMost(LONG_WAIT).untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getReason)
+                .containsOnlyOnce("NoServerChosen"));
+    }
+
+    private void lead(WorkloadKind kind, String fields) {
+        cluster.configure(Workloads.of(kind, "{name: w, command: [work], " + fields + "}"));
+        cluster.lead();
+    }
+
+    private void startRun(String fields) {
+        lead(WorkloadKind.CRON_JOB, "schedule: '@yearly', failover: true, server: one, " + fields);
+        await().atMost(LONG_WAIT).until(() -> !cluster.status("w").nextScheduleTime().isEmpty());
+        cluster.client.resource(Run.manual(cluster.all(CronJob.class).getFirst())).create();
+    }
+
+    private RecordedRun run() {
+        return cluster.leader().runs(new WorkloadKey(WorkloadKind.CRON_JOB, "default", "w")).getFirst();
+    }
+
+    private void reboot(String server) {
+        cluster.client.nodes().withName(server).editStatus(node -> {
+            node.getStatus().getNodeInfo().setBootID("second");
+            return node;
+        });
+        cluster.leader().recheck(_ -> true);
+        cluster.pass(Duration.ZERO);
+    }
+
+    private void silenceServerOne() {
+        cluster.pass(Duration.ofSeconds(16));
+        heartbeat("two");
+    }
+
+    private void heartbeat(String server) {
+        cluster.client.resource(new LeaseBuilder().withNewMetadata().withNamespace("kube-node-lease").withName(server)
+                .endMetadata().withNewSpec().withLeaseDurationSeconds(40)
+                .withRenewTime(cluster.clock.instant().atZone(ZoneOffset.UTC)).endSpec().build()).serverSideApply();
+    }
+
+    private Pod nextPod() {
+        return await().atMost(LONG_WAIT).until(() -> cluster.all(Pod.class).stream()
+                .filter(pod -> !SchedulingGate.isClosed(pod) && seenPods.add(pod.getMetadata().getUid())).findFirst(),
+                Optional::isPresent).orElseThrow();
+    }
+
+    private static List<String> avoided(Pod pod) {
+        return pod.getSpec().getAffinity().getNodeAffinity().getPreferredDuringSchedulingIgnoredDuringExecution()
+                .stream()
+                .flatMap(term -> term.getPreference().getMatchFields().stream())
+                .flatMap(field -> field.getValues().stream()).toList();
+    }
+
+    private Pod bind(Pod pod, String server) {
+        String name = pod.getMetadata().getName();
+        cluster.client.raw("/api/v1/namespaces/default/pods/" + name + "/binding", "POST", Map.of("apiVersion", "v1",
+                "kind", "Binding", "metadata", Map.of("name", name), "target", Map.of("kind", "Node", "name", server)));
+        return cluster.client.resource(pod).require();
+    }
+
+    private Pod claim(Pod pod) {
+        PodNotice.START_CLAIMED.set(pod.getStatus(), "by the test");
+        return cluster.client.resource(pod).updateStatus();
+    }
+
+    private void exit(Pod pod, int code) {
+        String now = cluster.clock.instant().toString();
+        cluster.client.resource(new PodBuilder(pod).editStatus().withPhase(code == 0 ? "Succeeded" : "Failed")
+                .addNewContainerStatus().withName("main").withNewState().withNewTerminated().withExitCode(code)
+                .withStartedAt(now).withFinishedAt(now).endTerminated().endState().endContainerStatus().endStatus()
+                .build())
+                .updateStatus();
+    }
+}
