@@ -38,7 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ServerPlacementTest {
     private static final Duration LONG_WAIT = Duration.ofMinutes(1);
-    private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true", HostProgram.FAILOVER_NODE_LABEL, "true",
+    private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true",
+            HostProgram.FAILOVER_NODE_LABEL, "true",
             "highlander.plexobject.io/api-port", "6443");
 
     @AutoClose

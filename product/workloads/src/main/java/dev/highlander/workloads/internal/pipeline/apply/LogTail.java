@@ -28,7 +28,7 @@ public final class LogTail implements AutoCloseable {
     private static final int FIRST_BYTES = 64 * 1024;
     private static final int LAST_LINES = 200;
     private static final int MAX_LENGTH = 8192;
- private static final String NO_OUTPUT = "the program wrote no output";
+    private static final String NO_OUTPUT = "the program wrote no output";
 
     private final Attempt attempt;
     private final String terminationMessage;
@@ -55,7 +55,8 @@ public final class LogTail implements AutoCloseable {
     /** Whether an attempt's stored output shows that it has printed something, or that its log could not be read. */
     public static boolean mayHavePrinted(Attempt attempt) {
         String output = attempt.output();
-        return !output.isEmpty() && !output.substring(output.indexOf(' ') + 1).equals("highlander: " + NO_OUTPUT + "\n");
+        return !output.isEmpty()
+                && !output.substring(output.indexOf(' ') + 1).equals("highlander: " + NO_OUTPUT + "\n");
     }
 
     /** Whether an attempt's log is what the kubelet calls the previous one. */

@@ -44,7 +44,7 @@ final class NoticeRules {
     private final List<Notice> pings = new ArrayList<>();
     private long recovered;
     private long flapped;
- private OutputThrottle output;
+    private OutputThrottle output;
 
     record Result(WorkloadMark mark, List<Notice> changes, List<Notice> pings) {}
 
@@ -56,7 +56,7 @@ final class NoticeRules {
         this.open = new ArrayList<>(mark.open());
         this.recovered = mark.recovered();
         this.flapped = mark.flapped();
- this.output = mark.output();
+        this.output = mark.output();
     }
 
     /** Problems that had ended before notifications were {@code enabled}, or over a day ago, are not reported. */
@@ -110,11 +110,12 @@ final class NoticeRules {
 
     private Result result(long since, long failover, List<Long> crashes) {
         long reported = changes.isEmpty() ? mark.reported() : now;
- // Output is no problem that lasts, so it does not put off a reminder.
- OutputThrottle throttled = output.release(now, changes::add);
+        // Output is no problem that lasts, so it does not put off a reminder.
+        OutputThrottle throttled = output.release(now, changes::add);
         return new Result(new WorkloadMark(List.copyOf(open), open.isEmpty() ? 0 : reported, seen.health(),
                 open.isEmpty() && seen.health() == Health.HEALTHY ? 0 : since, mark.runs().after(seen.runs()),
-                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered, flapped, throttled), changes, pings);
+                Math.max(mark.missed(), seen.missed().time()), Math.max(mark.failover(), failover), crashes, recovered,
+                flapped, throttled), changes, pings);
     }
 
     private void checkSchedule() {
@@ -139,7 +140,7 @@ final class NoticeRules {
             }
             if (run.result() == RunResult.Succeeded) {
                 runSucceeded(notice);
- checkOutput(run, notice.time());
+                checkOutput(run, notice.time());
                 if (!seen.missed().current() && seconds(run.startedAt()) > seen.missed().time()) {
                     resolve(notice.time(), notice.cause(), NoticeType.RunMissed);
                 }
@@ -157,7 +158,9 @@ final class NoticeRules {
         if (LogTail.mayHavePrinted(last)) {
             String job = seen.workload().substring(seen.workload().indexOf('/') + 1);
             output = output.add(Notice.of(NoticeType.RunOutput, seen.workload(), time,
-                    "run " + run.name() + " succeeded with output; see `highlander logs " + job + " --run " + run.name() + "`", last.output()));
+                    "run " + run.name() + " succeeded with output; see `highlander logs " + job + " --run " + run.name()
+                            + "`",
+                    last.output()).on(last.server()));
         }
     }
 
@@ -199,7 +202,8 @@ final class NoticeRules {
         return Notice.of(failed ? failure : NoticeType.RunSucceeded, seen.workload(), seconds(run.finishedAt()),
                 "run " + run.name() + (failed ? ": " + run.message() : " succeeded"),
                 run.attempts().reversed().stream().map(Attempt::output).filter(output -> !output.isEmpty()).findFirst()
-                        .orElse(""));
+                        .orElse(""))
+                .on(run.attempts().isEmpty() ? "" : run.attempts().getLast().server());
     }
 
     private void checkCrashes(List<Long> newestFirst, long since) {
@@ -272,7 +276,8 @@ final class NoticeRules {
     }
 
     private void raiseWithOutput(NoticeType type, long time, String cause) {
-        raise(Notice.of(type, seen.workload(), time, cause, isOpen(type) ? "" : seen.crashes().output().get()).on(seen.server()));
+        raise(Notice.of(type, seen.workload(), time, cause, isOpen(type) ? "" : seen.crashes().output().get())
+                .on(seen.server()));
     }
 
     private void raise(NoticeType type, long time, String cause) {

@@ -9,7 +9,8 @@ enum NoticeType {
     Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
     ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory"),
     ServerUnreachable("server unreachable"),
-    DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ"), RunOutput("printed output");
+    DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ"),
+    RunOutput("printed output");
 
     final String label;
 

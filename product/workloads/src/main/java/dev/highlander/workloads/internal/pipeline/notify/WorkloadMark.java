@@ -17,7 +17,8 @@ import java.util.List;
  * @param flapped when a flapping cron job last failed; 0 if it is not flapping
  */
 record WorkloadMark(List<Notice> open, long reported, Observation.Health health, long healthSince, RunCursor runs,
-        long missed, long failover, List<Long> crashes, long recovered, long flapped, @JsonSetter(nulls = Nulls.AS_EMPTY) OutputThrottle output) {
+        long missed, long failover, List<Long> crashes, long recovered, long flapped,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) OutputThrottle output) {
     static final WorkloadMark NONE = new WorkloadMark(List.of(), 0, Observation.Health.HEALTHY, 0,
             new RunCursor(0, List.of()), 0, 0, List.of(), 0, 0, OutputThrottle.NONE);
 

@@ -96,11 +96,13 @@ public final class WorkloadObserver {
         }
         return new Observation(name(key), health(status, pods), cause(status), changed,
                 missed(key, mark, history),
-                cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard(), notifiesOnOutput(key), server(pods, cron));
+                cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard(), notifiesOnOutput(key),
+                server(pods, cron));
     }
 
     private boolean notifiesOnOutput(WorkloadKey key) {
-        return desired.declared(key).valid().flatMap(Workload::spec).orElse(null) instanceof CronJobSpec cron && cron.notifyOnOutput().orElse(false);
+        return desired.declared(key).valid().flatMap(Workload::spec).orElse(null) instanceof CronJobSpec cron
+                && cron.notifyOnOutput().orElse(false);
     }
 
     /** Of a cron job, only active runs count. */

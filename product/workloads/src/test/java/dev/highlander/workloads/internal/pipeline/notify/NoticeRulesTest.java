@@ -26,7 +26,7 @@ class NoticeRulesTest {
     private WorkloadMark mark = WorkloadMark.NONE;
     private Observation.Crashes crashes = Observation.Crashes.NONE;
     private GuardStatus guard = GuardStatus.NONE;
- private boolean notifyOnOutput;
+    private boolean notifyOnOutput;
 
     @Test
     void aJobThatFailsEveryMinuteSendsOneMessageADayAndEveryPing() {

@@ -62,7 +62,8 @@ class OutboxTest {
             Notice notice = failure(i, i);
             outbox = outbox.add(CHAT, notice, i);
             marks.put(notice.workload(), new WorkloadMark(List.of(notice), i, Health.UNHEALTHY, i,
-                    new WorkloadMark.RunCursor(i, List.of("job-" + i + "@" + i)), 0, 0, List.of(), 0, 0, OutputThrottle.NONE));
+                    new WorkloadMark.RunCursor(i, List.of("job-" + i + "@" + i)), 0, 0, List.of(), 0, 0,
+                    OutputThrottle.NONE));
         }
         NotificationState state = new NotificationState(1, marks, Map.of("ops", outbox), List.of(),
                 Map.of("ops", "bakup"));

@@ -138,7 +138,8 @@ final class RunRetention {
                 .filter(attempt -> attempt.result().hasEnded()).toList();
         List<Attempt> chosen = new ArrayList<>(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded));
         // For notifyOnOutput: a silent success may follow before the notifier has looked.
-        chosen.addAll(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded && LogTail.mayHavePrinted(attempt)));
+        chosen.addAll(
+                last(1, ended, attempt -> attempt.result() == RunResult.Succeeded && LogTail.mayHavePrinted(attempt)));
         chosen.addAll(last(FAILURES, ended, attempt -> attempt.result() != RunResult.Succeeded));
         for (RecordedRun run : notable) {
             chosen.addAll(last(1, run.attempts(), attempt -> attempt.result() == run.result()));
