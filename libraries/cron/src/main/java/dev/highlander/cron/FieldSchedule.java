@@ -4,6 +4,7 @@ import com.cronutils.model.definition.CronDefinition;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import dev.highlander.cron.internal.TimeZones;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -80,7 +81,7 @@ final class FieldSchedule implements CronSchedule {
 
     @Override
     public Optional<Instant> next(Instant after, ZoneId zone) {
-        ZoneRules rules = zone.getRules();
+        ZoneRules rules = TimeZones.rules(zone);
         ZoneOffset offset = rules.getOffset(after);
         LocalDateTime from = LocalDateTime.ofInstant(after, offset);
         Instant stretch = after;
@@ -105,7 +106,7 @@ final class FieldSchedule implements CronSchedule {
 
     @Override
     public Optional<Instant> last(Instant after, Instant upTo, ZoneId zone) {
-        ZoneRules rules = zone.getRules();
+        ZoneRules rules = TimeZones.rules(zone);
         ZoneOffset offset = rules.getOffset(upTo);
         LocalDateTime before = LocalDateTime.ofInstant(upTo, offset).truncatedTo(ChronoUnit.MINUTES).plusMinutes(1);
         Instant stretch = upTo.plusNanos(1);

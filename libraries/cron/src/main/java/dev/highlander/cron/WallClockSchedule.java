@@ -1,11 +1,13 @@
 package dev.highlander.cron;
 
 import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.cron.internal.TimeZones;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,7 @@ public final class WallClockSchedule {
     public WallClockSchedule(String expression, ZoneId zone) {
         this.schedule = CronSchedule.parse(CrontabSyntax.forKubernetes(expression));
         this.zone = zone;
-        this.followsElapsedTime = zone.getRules().isFixedOffset() || schedule instanceof IntervalSchedule
+        this.followsElapsedTime = TimeZones.rules(zone).isFixedOffset() || schedule instanceof IntervalSchedule
                 || matchesEveryHour(expression);
     }
 
@@ -71,13 +73,14 @@ public final class WallClockSchedule {
     }
 
     private boolean isSecondOccurrence(Instant time) {
-        return time.atZone(zone).withEarlierOffsetAtOverlap().toInstant().isBefore(time);
+        return TimeZones.instant(TimeZones.local(time, zone).toLocalDateTime(), zone).isBefore(time);
     }
 
     private Optional<Instant> skippedBetween(Instant after, Instant before) {
-        ZoneOffsetTransition change = zone.getRules().nextTransition(after.minus(MARGIN));
+        ZoneRules rules = TimeZones.rules(zone);
+        ZoneOffsetTransition change = rules.nextTransition(after.minus(MARGIN));
         for (; change != null
-                && change.getInstant().isBefore(before); change = zone.getRules().nextTransition(change.getInstant())) {
+                && change.getInstant().isBefore(before); change = rules.nextTransition(change.getInstant())) {
             Instant start = change.getInstant();
             Instant end = start.plus(change.getDuration()); // before the start where clocks go back
             Optional<Instant> skipped = schedule.next(start.minusSeconds(1), change.getOffsetBefore());

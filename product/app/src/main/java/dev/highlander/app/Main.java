@@ -2,6 +2,7 @@ package dev.highlander.app;
 
 import dev.highlander.app.internal.heap.OldGenerationLimit;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.cron.internal.TimeZones;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ public final class Main {
     /** Runs a command and exits with its code. */
     public static void main(String[] given) {
         DnsCache.shorten();
+        TimeZones.useMachineFiles();
         OldGenerationLimit.start();
         String[] arguments = commandFirst(given);
         groups(arguments).stream().filter(group -> HighlanderCommand.named(group.commands(), arguments).isPresent())

@@ -1,6 +1,7 @@
 package dev.highlander.app;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.cron.internal.TimeZones;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.ConfigReader;
@@ -97,7 +98,7 @@ final class ValidateCommand implements Runnable {
         WallClockSchedule schedule = new WallClockSchedule(cron.schedule(), zone);
         List<String> times = Stream
                 .iterate(schedule.next(clock.instant()), Optional::isPresent, time -> time.flatMap(schedule::next))
-                .limit(NEXT_TIMES).map(time -> TIME.format(time.orElseThrow().plus(delay).atZone(zone))).toList();
+                .limit(NEXT_TIMES).map(time -> TIME.format(TimeZones.local(time.orElseThrow().plus(delay), zone))).toList();
         if (times.isEmpty()) {
             return " never runs";
         }

@@ -1,6 +1,7 @@
 package dev.highlander.app.lifecycle;
 
 import dev.highlander.console.model.EventView;
+import dev.highlander.cron.internal.TimeZones;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -78,6 +79,6 @@ public final class Output {
     }
 
     private static String at(DateTimeFormatter format, Instant at) {
-        return format.format(at.atZone(ZoneId.systemDefault()));
+        return format.format(TimeZones.local(at, ZoneId.systemDefault()));
     }
 }

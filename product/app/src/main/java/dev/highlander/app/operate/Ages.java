@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import dev.highlander.cron.internal.TimeZones;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -26,6 +27,6 @@ public final class Ages {
 
     /** When an instant was, in this machine's time zone. */
     public static String local(String instant) {
-        return LOCAL.format(Instant.parse(instant).atZone(ZoneId.systemDefault()));
+        return LOCAL.format(TimeZones.local(Instant.parse(instant), ZoneId.systemDefault()));
     }
 }

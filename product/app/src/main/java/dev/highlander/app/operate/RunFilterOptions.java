@@ -1,6 +1,7 @@
 package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
+import dev.highlander.cron.internal.TimeZones;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.report.Timestamps;
 import java.time.Duration;
@@ -77,7 +78,7 @@ final class RunFilterOptions {
         }
         try {
             String local = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
-            return LocalDateTime.parse(local).atZone(ZoneId.systemDefault()).toInstant();
+            return TimeZones.instant(LocalDateTime.parse(local), ZoneId.systemDefault());
         } catch (DateTimeParseException _) {
             throw new UserError(option + " is `" + text
                     + "`; expected a duration such as 12h or 7d, or a time such as \"2027-03-01 22:00\" or 2027-03-01T22:00:00Z");

@@ -1,0 +1,47 @@
+package dev.highlander.cron.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneRules;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A directory of time zone files. It reads a file again when an update of tzdata has replaced it. Thread-safe. */
+final class ZoneFiles {
+    private final Path directory;
+    private final Map<ZoneId, Cached> cache = new ConcurrentHashMap<>();
+
+    private record Cached(long modified, ZoneRules rules) {}
+
+    ZoneFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /** The rules of the zone's file, or Java's if there is no usable one. */
+    ZoneRules rules(ZoneId zone) {
+        if (zone instanceof ZoneOffset) {
+            return zone.getRules();
+        }
+        Path file = directory.resolve(zone.getId());
+        long modified = file.toFile().lastModified();
+        Cached cached = cache.get(zone);
+        if (cached == null || cached.modified() != modified) {
+            cached = new Cached(modified, Files.exists(file) ? read(file, zone) : zone.getRules());
+            cache.put(zone, cached);
+        }
+        return cached.rules();
+    }
+
+    private static ZoneRules read(Path file, ZoneId zone) {
+        try {
+            return TzifParser.parse(Files.readAllBytes(file));
+        } catch (IOException e) {
+            System.getLogger(ZoneFiles.class.getName()).log(System.Logger.Level.WARNING,
+                    "cannot use " + file + " (" + e + "), so Java's rules apply to that time zone; reinstall tzdata");
+            return zone.getRules();
+        }
+    }
+}
