@@ -1,0 +1,38 @@
+package dev.highlander.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PublicCasTest {
+    @Test
+    void onlyBundledAndListedCasStay(@TempDir Path folder) throws Exception {
+        char[] password = "changeit".toCharArray();
+        KeyStore jdk = KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(), password);
+        Iterator<String> samples = jdk.aliases().asIterator();
+        KeyStore machine = KeyStore.getInstance("JKS");
+        machine.load(null, null);
+        for (String alias : List.of("bundled [jdk]", "debian:public.pem", "debian:company.pem")) {
+            machine.setCertificateEntry(alias, jdk.getCertificate(samples.next()));
+        }
+        Path cacerts = folder.resolve("cacerts");
+        try (OutputStream out = Files.newOutputStream(cacerts)) {
+            machine.store(out, password);
+        }
+        Path list = Files.createDirectory(folder.resolve("mozilla"));
+        Files.write(list.resolve("public.crt"), machine.getCertificate("debian:public.pem").getEncoded());
+
+        PublicCas.keepOnly(cacerts, list);
+
+        assertThat(Collections.list(KeyStore.getInstance(cacerts.toFile(), password).aliases()))
+                .containsExactlyInAnyOrder("bundled [jdk]", "public.crt");
+    }
+}
