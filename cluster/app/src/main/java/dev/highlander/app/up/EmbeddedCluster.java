@@ -195,7 +195,7 @@ final class EmbeddedCluster implements AutoCloseable {
             parts.add("kube-scheduler",
                     client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
 
-            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), node,
+            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node,
                     user -> component(closing, clients, user), Aside.of(runtime), clock,
                     time));
             nodes.agent().ifPresent(agent -> reachable.add(nodes.name(), agent));

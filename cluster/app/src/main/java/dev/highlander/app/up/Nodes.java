@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
 import dev.highlander.controlplane.node.fleet.SimulatedFleet;
 import dev.highlander.controlplane.node.fleet.Simulation;
+import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.ServiceNetwork;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.pressure.Thresholds;
@@ -33,7 +34,7 @@ sealed interface Nodes extends AutoCloseable {
      * @param clients creates a client for a user; the caller closes it after the nodes
      * @param runtime this host's container runtime
      */
-    static Nodes start(Simulation simulation, ServiceRange range, NodeOptions host,
+    static Nodes start(Simulation simulation, ServiceRange range, ClusterPorts clusterPorts, NodeOptions host,
             Function<String, KubernetesClient> clients,
             ContainerRuntime runtime, InstantSource clock, TimeSource time) throws IOException {
         int simulated = simulation.nodes().stream().mapToInt(Simulation.NodeGroup::count).sum();
@@ -46,7 +47,7 @@ sealed interface Nodes extends AutoCloseable {
         }
         KubernetesClient client = clients.apply("system:node:" + host.name());
         SimulatedFleet.forget(client);
-        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host.name(), range, clock,
+        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host.name(), range, clusterPorts, clock,
                 time);
         return new ThisMachine(host.name(), runtime.version(), services, NodeAgent.start(client, runtime,
                 host.evictingAt(Thresholds.NONE).with(services), clock, time));

@@ -18,6 +18,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.workloads.guard.GuardedPod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,6 +41,7 @@ import java.util.function.Supplier;
 /** Everything that {@code up} has started. */
 final class Running implements AutoCloseable {
     static final String STOPPING = "stopping: each program has its grace period to finish; Ctrl-C kills them now";
+    private static final String UPGRADING = "stopping for an upgrade: programs without a lease keep running";
 
     private static final Duration FIRST_PODS = Duration.ofSeconds(30);
     /** The longest that the remaining components are delayed in favour of the first pods. */
@@ -240,18 +242,24 @@ final class Running implements AutoCloseable {
 
     /** Terminates the pods gracefully. Call it before {@link #close}. */
     void stop() throws InterruptedException {
-        stop(new CompletableFuture<>());
+        stop(new CompletableFuture<>(), false);
     }
 
-    /** The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start. */
-    void stop(CompletionStage<?> forced) throws InterruptedException {
+    /**
+     * The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start.
+     *
+     * @param upgrading whether to leave unguarded pods running, for the next process to adopt
+     */
+    void stop(CompletionStage<?> forced, boolean upgrading) throws InterruptedException {
         Optional<NodeAgent> agent = cluster.agent();
         agent.ifPresent(NodeAgent::prepareDrain);
-        output.line(STOPPING);
+        output.line(upgrading ? UPGRADING : STOPPING);
         published.close();
         controller.ifPresent(RunningController::close);
         processes.ifPresent(ChildProcesses::close);
-        if (agent.isPresent()) {
+        if (agent.isPresent() && upgrading) {
+            agent.get().drainOnly(pod -> pod.containers().containsKey(GuardedPod.AGENT), output::line, forced);
+        } else if (agent.isPresent()) {
             agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
         }
     }

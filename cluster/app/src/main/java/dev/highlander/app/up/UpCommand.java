@@ -14,6 +14,7 @@ import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.controlplane.node.fleet.Simulation;
+import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.resources.config.ConfigReader;
@@ -93,6 +94,9 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory. Without it, every local process has access, including pods.")
     boolean requireToken;
 
+    @Option(names = "--no-cluster-ports", description = "Never bind ports 443 and 53 of the cluster IPs, which keeps nginx or dnsmasq from listening on all addresses. Containers then cannot resolve the names of services. Default: they are bound before the first workload with an image.")
+    boolean noClusterPorts;
+
     @Option(names = "--train", hidden = true, description = "Exit after a round of requests; used to train the start-up cache.")
     boolean train;
 
@@ -131,6 +135,9 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (nodes < 0 || nodes > MAX_NODES) {
             throw new UserError("--nodes " + nodes + ": expected 0 to " + MAX_NODES);
+        }
+        if (nodes > 0 && noClusterPorts) {
+            throw new UserError("--no-cluster-ports is for the node in this process; leave out --nodes " + nodes);
         }
         Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
         if (shared.isPresent() && (ephemeral || controllers > 1)) {
@@ -210,7 +217,7 @@ public final class UpCommand implements Callable<Integer> {
                     LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
-                                    sharedStore.replaceKeys, endpoint),
+                                    sharedStore.replaceKeys, endpoint, noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
                             group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);
@@ -263,7 +270,7 @@ public final class UpCommand implements Callable<Integer> {
             }
         } finally {
             // Also after a failed exercise, whose pods would otherwise keep running.
-            running.stop(ForcedStop.onNextInterrupt());
+            running.stop(ForcedStop.onNextInterrupt(), Systemd.isUpgrading());
         }
     }
 

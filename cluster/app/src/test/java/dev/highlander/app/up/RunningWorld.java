@@ -91,7 +91,7 @@ public final class RunningWorld implements AutoCloseable {
 
     /** Begins as {@link #close} does, and kills the programs when {@code forced} completes. */
     void stop(CompletionStage<?> forced) throws InterruptedException {
-        running.stop(forced);
+        running.stop(forced, false);
     }
 
     /** Stops everything, as Ctrl-C does. */

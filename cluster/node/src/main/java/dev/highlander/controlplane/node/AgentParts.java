@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.manifest.StaticPod;
 import dev.highlander.controlplane.node.network.HostPorts;
+import dev.highlander.controlplane.node.network.PodNetwork;
 import dev.highlander.controlplane.node.plan.Refusal;
 import dev.highlander.controlplane.node.probe.Hooks;
 import dev.highlander.controlplane.node.probe.Prober;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +112,7 @@ final class AgentParts implements AutoCloseable {
             case MANIFESTS -> statics.keep();
         }).workers(NodeTask.values().length).backoff(HEARTBEAT).time(time).build();
         this.pods = informers.watch(client, Pod.class).withField("spec.nodeName", options.name())
-                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new DeletionHandler())
+                .index(BY_UID, pod -> List.of(StaticPods.uid(pod).value())).handler(new PodHandler(options.network()))
                 .feed(StaticPods::uid, this::wake)
                 .start();
         this.logs = new AgentLogs(runtime, this::byName);
@@ -142,13 +144,17 @@ final class AgentParts implements AutoCloseable {
         return streams;
     }
 
-    /** Stops all containers and reports their status. No container starts afterwards. */
-    public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
-            throws InterruptedException {
+    void announceShutdown() {
         stopDeciding();
         self.leave();
         heartbeat.enqueue(NodeTask.STATUS);
-        new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(grace);
+    }
+
+    /** Stops the selected pods' containers and reports their status. No container starts afterwards. */
+    public void drain(Predicate<ObservedPod> selected, ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
+            throws InterruptedException {
+        stopDeciding();
+        new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(selected, grace);
     }
 
     @Override
@@ -268,11 +274,19 @@ final class AgentParts implements AutoCloseable {
         return Optional.ofNullable(pod).map(StaticPod::behind);
     }
 
-    /** Remembers a deleted pod's grace period, so that a force deletion is honoured. */
-    private final class DeletionHandler implements ResourceEventHandler<Pod> {
+    /** Tells the network of pods, also adopted ones. Remembers a deleted pod's grace period, so that a force deletion is honoured. */
+    private final class PodHandler implements ResourceEventHandler<Pod> {
+        private final PodNetwork network;
+
+        PodHandler(PodNetwork network) {
+            this.network = network;
+        }
+
         @Override
         public void onAdd(Pod pod) {
-            // Its key is enqueued; that is enough.
+            if (!PodReconciler.ended(pod)) {
+                network.expect(pod);
+            }
         }
 
         @Override

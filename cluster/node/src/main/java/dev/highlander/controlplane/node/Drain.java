@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,12 +68,14 @@ final class Drain {
         }
     }
 
-    void run(ShutdownGrace grace) throws InterruptedException {
+    void run(Predicate<ObservedPod> selected, ShutdownGrace grace) throws InterruptedException {
         List<Target> all = new ArrayList<>();
         try {
             List<Attempt> attempts = new ArrayList<>();
             for (ObservedPod observed : runtime.list()) {
-                addLiving(observed, all);
+                if (selected.test(observed)) {
+addLiving(observed, all);
+}
                 // What the previous shutdown stopped may not have been reported yet.
                 attempts.addAll(reconciler.interrupted(observed.containers()));
             }

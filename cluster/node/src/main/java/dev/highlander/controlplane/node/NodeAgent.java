@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node;
 import dev.highlander.controlplane.node.pressure.Reserve;
 import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The node agent, Highlander's kubelet: registers the Node, renews its Lease, runs the pods bound to it, and reports
@@ -86,7 +88,15 @@ public final class NodeAgent implements AutoCloseable {
      */
     public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
             throws InterruptedException {
-        parts.drain(grace, progress, forced);
+        parts.announceShutdown();
+        parts.drain(_ -> true, grace, progress, forced);
+        close();
+    }
+
+    /** Drains only some pods, each within its own grace period. The others keep running, and the node stays ready. */
+    public void drainOnly(Predicate<ObservedPod> selected, Consumer<String> progress, CompletionStage<?> forced)
+            throws InterruptedException {
+        parts.drain(selected, ShutdownGrace.UNLIMITED, progress, forced);
         close();
     }
 

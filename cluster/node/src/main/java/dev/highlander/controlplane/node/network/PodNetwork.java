@@ -25,6 +25,9 @@ public interface PodNetwork {
     /** Opens node ports at these addresses of the node, besides loopback. */
     default void openNodePortsAt(List<String> addresses) {}
 
+    /** Announces a pod that runs on this node or is about to. It does not block, and may be repeated. */
+    default void expect(Pod pod) {}
+
     /** Returns the service variables for a pod. A container's own variables take precedence. */
     Map<String, String> variables(Pod pod) throws InterruptedException;
 

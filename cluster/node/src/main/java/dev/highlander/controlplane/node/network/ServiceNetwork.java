@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.network;
 
+import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
 import dev.highlander.controlplane.node.network.dns.ClusterZone;
 import dev.highlander.controlplane.node.network.dns.NameServer;
@@ -8,6 +9,7 @@ import dev.highlander.controlplane.node.network.dns.Upstream;
 import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -37,6 +39,8 @@ import org.slf4j.event.Level;
  * <li>A DNS server listens on the {@code kube-dns} Service's address, and pods are configured to use it.
  * </ol>
  *
+ * <p>{@link ClusterPorts} says when the DNS server and the API server's Service begin to listen.
+ *
  * <p>Steps that are not possible are skipped, and a Node condition says why. If a cluster has several nodes on one
  * machine, the one that binds the DNS port serves all, and the others stand by. The loopback routes are the only change
  * to the machine. They are removed on close or, after a kill, at the next start.
@@ -56,7 +60,11 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private final ServiceProxy fronts;
     private final ReachabilityCondition condition;
     private final DnsFiles files = new DnsFiles(ETC);
-    private final CountDownLatch decided = new CountDownLatch(1);
+    private final ClusterPorts clusterPorts;
+    /** Open once it is known whether cluster IPs work. Host programs wait only for this. */
+    private final CountDownLatch addressesDecided = new CountDownLatch(1);
+    private final CountDownLatch portsWanted = new CountDownLatch(1);
+    private final CountDownLatch portsDecided = new CountDownLatch(1);
     private final Thread worker;
     private volatile @Nullable LoopbackAddresses addresses;
     private volatile @Nullable NameServer names;
@@ -64,12 +72,13 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     private volatile String nameServer = "";
 
     private ServiceNetwork(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
-            InstantSource clock, TimeSource time) {
+            ClusterPorts clusterPorts, InstantSource clock, TimeSource time) {
+        this.clusterPorts = clusterPorts;
         this.client = client;
         this.range = range;
         this.programs = programs;
         this.view = new ServiceView(client, informers);
-        this.fronts = new ServiceProxy(client, view, node, clock, time);
+        this.fronts = new ServiceProxy(client, view, node, clusterPorts, clock, time);
         this.condition = new ReachabilityCondition(client, node, clock, time);
         this.worker = Thread.ofVirtual().name("service-network").unstarted(this::run);
     }
@@ -83,13 +92,19 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
      */
     public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, InstantSource clock,
             TimeSource time) {
-        return start(client, node, range, LoopbackAddresses.PLACES, clock, time);
+        return start(client, node, range, ClusterPorts.AT_START, clock, time);
+    }
+
+    /** The same for a machine that it shares with other software. The type of {@code clusterPorts} is no API. */
+    public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, ClusterPorts clusterPorts,
+            InstantSource clock, TimeSource time) {
+        return start(client, node, range, LoopbackAddresses.PLACES, clusterPorts, clock, time);
     }
 
     /** Starts with the given search paths for {@code ip}. */
     static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
-            InstantSource clock, TimeSource time) {
-        ServiceNetwork network = new ServiceNetwork(client, node, range, programs, clock, time);
+            ClusterPorts clusterPorts, InstantSource clock, TimeSource time) {
+        ServiceNetwork network = new ServiceNetwork(client, node, range, programs, clusterPorts, clock, time);
         network.worker.start();
         return network;
     }
@@ -100,10 +115,17 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     @Override
+    public void expect(Pod pod) {
+        if (mayUsePorts(pod)) {
+            portsWanted.countDown();
+        }
+    }
+
+    @Override
     public Map<String, String> variables(Pod pod) throws InterruptedException {
-        awaitDecision();
+        awaitDecision(pod);
         Map<String, String> variables = ServiceVariables.of(pod, view.services());
-        if (addresses == null || fronts.refused(view.apiServer())) {
+        if (addresses == null || !fronts.servesApiServer()) {
             // The API server's cluster IP is unreachable, so give pods its real address.
             view.apiServerItself().ifPresent(
                     place -> ServiceVariables.reach(place.address(), place.port(), variables));
@@ -113,7 +135,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
 
     @Override
     public List<Mount> names(Pod pod, Path directory) throws IOException, InterruptedException {
-        awaitDecision();
+        awaitDecision(pod);
         return files.write(pod, nameServer, directory);
     }
 
@@ -137,7 +159,13 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         informers.close();
     }
 
-    private void awaitDecision() throws InterruptedException {
+    private boolean mayUsePorts(Pod pod) {
+        return clusterPorts == ClusterPorts.AT_START || (clusterPorts == ClusterPorts.ON_DEMAND && !HostProgram.isIn(pod.getSpec()));
+    }
+
+    private void awaitDecision(Pod pod) throws InterruptedException {
+        expect(pod);
+        CountDownLatch decided = mayUsePorts(pod) ? portsDecided : addressesDecided;
         if (!decided.await(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             log.debug("starting a container before the service network is ready");
         }
@@ -150,18 +178,26 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
                     return;
                 }
             }
-            while (!begin()) {
-                decided.countDown();
-                Thread.sleep(AGAIN);
+            if (clusterPorts != ClusterPorts.AT_START) {
+                beginWithRetries(false, addressesDecided);
+                portsWanted.await();
             }
-            decided.countDown();
+            beginWithRetries(true, portsDecided);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private void beginWithRetries(boolean withPorts, CountDownLatch decided) throws InterruptedException {
+        while (!begin(withPorts)) {
+            decided.countDown();
+            Thread.sleep(AGAIN);
+        }
+        decided.countDown();
+    }
+
     /** Tries to set up the network. Returns false if it should be retried. */
-    private boolean begin() throws InterruptedException {
+    private boolean begin(boolean withPorts) throws InterruptedException {
         try {
             refuseWithinAnother();
             LoopbackAddresses open = addresses;
@@ -170,7 +206,16 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
                 addresses = open;
             }
             KubeDnsService service = KubeDnsService.find(client, open, range);
-            return serve(open, service);
+            if (withPorts) {
+                return serve(open, service);
+            }
+            fronts.start(open);
+            if (clusterPorts == ClusterPorts.NEVER) {
+                condition.set(false, "NamesNotServed", "services are reachable by cluster IP, but not by DNS name: --no-cluster-ports is set");
+            } else {
+                condition.set(true, "Served", "services are reachable by cluster IP; DNS names are served from the first container on");
+            }
+            return true;
         } catch (NotAllowedException e) {
             tell(false, "NotAllowed", "services are unreachable at their cluster IPs and names: " + e.getMessage()
                     + "; node ports still work");
@@ -185,7 +230,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
     }
 
-    private boolean serve(LoopbackAddresses open, KubeDnsService service) throws IOException {
+    private boolean serve(LoopbackAddresses open, KubeDnsService service) throws IOException, InterruptedException {
         CompletableFuture<Resolution> resolution = new CompletableFuture<>();
         try {
             names = NameServer.open(InetAddress.getByName(service.address()), NameServer.PORT, resolution);
@@ -194,26 +239,28 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
         }
         nameServer = service.address();
         fronts.start(open);
+        fronts.openApiServer(TIMEOUT);
         // Containers need not wait for the DNS library to load.
-        decided.countDown();
+        portsDecided.countDown();
         resolution.complete(new Resolution(new ClusterZone(view), view.identity(),
                 new Upstream(ServiceNetwork::machinesServers, NameServer.PORT)));
         tell(true, "Served", "services are reachable by cluster IP and DNS name on this machine");
         return true;
     }
 
-    /** Handles a DNS port that another process has bound. */
-    private boolean leave(LoopbackAddresses open, KubeDnsService service, String why) {
+    /** Handles a DNS port that another process has bound. Returns false if it should be tried again. */
+    private boolean leave(LoopbackAddresses open, KubeDnsService service, String why) throws InterruptedException {
         if (service.answersFor(view.identity())) {
             nameServer = service.address();
             tell(true, "Served", "another node of the cluster on this machine serves its services");
-        } else {
-            tell(false, "NamesNotServed", "services are reachable by cluster IP, but not by DNS name: "
-                    + service.address() + ":" + NameServer.PORT + " cannot be bound (" + why
-                    + "); another cluster on this machine may have it");
-            fronts.start(open);
+            return false;
         }
-        return false;
+        tell(false, "NamesNotServed", "services are reachable by cluster IP, but not by DNS name: "
+                + service.address() + ":" + NameServer.PORT + " cannot be bound (" + why
+                + "); a DNS server or another cluster on this machine may have it");
+        fronts.start(open);
+        fronts.openApiServer(TIMEOUT);
+        return clusterPorts == ClusterPorts.ON_DEMAND;
     }
 
     private void tell(boolean reachable, String reason, String message) {

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.network;
 
+import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.Frontend.Listen;
 import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
 import dev.highlander.ownership.time.TimeSource;
@@ -15,9 +16,10 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,17 +42,22 @@ final class ServiceProxy implements AutoCloseable {
     private final Map<NamespacedName, Served> open = new ConcurrentHashMap<>();
     /** The addresses that could not be bound. */
     private final Set<Listen> refused = ConcurrentHashMap.newKeySet();
+    private final ClusterPorts clusterPorts;
+    private final CountDownLatch apiServerTried = new CountDownLatch(1);
+    private volatile boolean apiServerWanted;
     /** Guarded by this. */
     private boolean started;
     private volatile @Nullable LoopbackAddresses addresses;
     private volatile List<String> nodeAddresses = List.of();
 
-    ServiceProxy(KubernetesClient client, ServiceView view, String node, InstantSource clock, TimeSource time) {
+    ServiceProxy(KubernetesClient client, ServiceView view, String node, ClusterPorts clusterPorts, InstantSource clock, TimeSource time) {
         this.view = view;
         this.node = node;
+        this.clusterPorts = clusterPorts;
+        this.apiServerWanted = clusterPorts == ClusterPorts.AT_START;
         this.time = time;
         this.events = new Events(client, "service-network", node, clock, time);
-        this.controller = Controller.named("service-fronts").reconciler(this::reconcile).workers(2).time(time)
+        this.controller = Controller.named("service-fronts").reconciler(this::reconcileIfWanted).workers(2).time(time)
                 .build();
     }
 
@@ -75,9 +82,18 @@ final class ServiceProxy implements AutoCloseable {
         }
     }
 
-    /** Whether binding this address has failed. */
-    boolean refused(Optional<Listen> front) {
-        return front.filter(refused::contains).isPresent();
+    /** Begins to serve the API server's cluster IP, unless it does so from its start, and waits for the first attempt. */
+    void openApiServer(Duration timeout) throws InterruptedException {
+        if (clusterPorts == ClusterPorts.ON_DEMAND) {
+            apiServerWanted = true;
+            controller.enqueue(ServiceView.API);
+            boolean _ = apiServerTried.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Whether the API server's cluster IP is to be served, and binding it has not failed. */
+    boolean servesApiServer() {
+        return apiServerWanted && view.apiServer().filter(refused::contains).isEmpty();
     }
 
     @Override
@@ -86,6 +102,22 @@ final class ServiceProxy implements AutoCloseable {
         open.values().forEach(served -> served.keepOnly(Set.of()));
         open.clear();
         events.close();
+    }
+
+    private Outcome reconcileIfWanted(NamespacedName name) throws InterruptedException {
+        if (!name.equals(ServiceView.API) || clusterPorts == ClusterPorts.AT_START) {
+            return reconcile(name);
+        }
+        if (!apiServerWanted) {
+            return Outcome.done();
+        }
+        Outcome outcome = reconcile(name);
+        if (!servesApiServer()) {
+            apiServerWanted = false;
+            log.warn("another program has port 443, and keeps it; pods get the API server's own address instead of its cluster IP");
+        }
+        apiServerTried.countDown();
+        return outcome;
     }
 
     private Outcome reconcile(NamespacedName name) throws InterruptedException {

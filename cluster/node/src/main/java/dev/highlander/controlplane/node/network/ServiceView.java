@@ -25,7 +25,7 @@ final class ServiceView implements ClusterZone.Directory {
     private static final String OWNER = "kubernetes.io/service-name";
     private static final String BY_SERVICE = "service";
     private static final String BY_ADDRESS = "address";
-    private static final NamespacedName API = NamespacedName.of("default", "kubernetes");
+    static final NamespacedName API = NamespacedName.of("default", "kubernetes");
 
     private final Informer<Service> services;
     private final Informer<EndpointSlice> slices;

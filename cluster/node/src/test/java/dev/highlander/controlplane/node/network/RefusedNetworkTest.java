@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
@@ -40,7 +41,7 @@ class RefusedNetworkTest {
             client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
             service(cluster, "kubernetes", "ClusterIP", 6443);
             Service open = service(cluster, "web", "NodePort", pod.getLocalPort());
-            try (ServiceNetwork network = ServiceNetwork.start(client, NODE, ServiceRange.USUAL, List.of(ip),
+            try (ServiceNetwork network = ServiceNetwork.start(client, NODE, ServiceRange.USUAL, List.of(ip), ClusterPorts.AT_START,
                     InstantSource.system(),
                     time)) {
                 await().atMost(BOUND).untilAsserted(() -> assertThat(client.nodes().withName(NODE).get().getStatus()
