@@ -1,0 +1,36 @@
+# shellcheck shell=bash disable=SC2154
+# Sourced by scripts/three-servers: the time from a power cut until the worker's own log shows it on another server.
+
+time_failovers() { # COMMAND that takes a server, and succeeds when all are ready
+  local trials=${TRIALS:-5} trial server lost times=()
+  for ((trial = 1; trial <= trials; trial++)); do
+    server=$(holder)
+    await "all servers are ready" "$1" "$server"
+    sleep $((15 + RANDOM % 10)) # past a restarted witness's first lease, and at any point between two heartbeats
+    link "$server" down
+    lost=$EPOCHSECONDS
+    power_off "$server"
+    await "the worker has left $server" runs_elsewhere "$server"
+    times+=($(($(tail -n 1 "$effects/worker.log" | cut -d ' ' -f 1) - lost)))
+    say "failover: ${times[-1]} s, at a load of $(cut -d ' ' -f 1 /proc/loadavg)"
+    link "$server" up
+    boot_server "$server"
+    await "$server is back" "$1" "$server"
+  done
+  say "failovers: ${times[*]} s; median $(printf '%s\n' "${times[@]}" | sort -n | sed -n "$(((trials + 1) / 2))p") s"
+}
+
+nomad_is_whole() { # SERVER
+  prints "$1" '/shared/nomad/nomad node status 2>&1 | grep -c " ready"' '^3$' &&
+    prints "$1" '/shared/nomad/nomad operator raft list-peers 2>&1 | grep -c " true"' '^3$'
+}
+
+time_nomad() {
+  local server
+  cp "${NOMAD:?set it to the binary of Nomad}" "$work/shared/nomad/nomad"
+  for server in "${servers[@]}"; do shell "$server" 'systemctl enable --quiet --now /shared/nomad/nomad.service'; done
+  await "Nomad has three servers" nomad_is_whole one
+  shell one '/shared/nomad/nomad job run -detach /shared/nomad/worker.hcl'
+  await "the worker runs" worker_runs
+  time_failovers nomad_is_whole
+}
