@@ -125,7 +125,9 @@ final class ConsoleHandler extends Handler.Abstract {
             stream(Objects.requireNonNull(streams.get(path)), request, response, callback);
         } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
             log(request, response, callback, path);
-        } else if (WorkloadRoutes.isRuns(path)) {
+        } else if (WorkloadRoutes.isArchive(path)) {
+ sendBlocking(request, response, callback, query -> workloads.archive(path, query));
+} else if (WorkloadRoutes.isRuns(path)) {
             sendBlocking(request, response, callback, query -> workloads.runs(path, query));
         } else if (WorkloadRoutes.isTimeline(path)) {
             sendBlocking(request, response, callback, query -> workloads.timeline(path, query));

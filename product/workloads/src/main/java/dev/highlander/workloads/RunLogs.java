@@ -21,19 +21,19 @@ record RunLogs(RunStore store, WorkloadKey key) {
                 .toList().reversed().stream().findFirst();
     }
 
-    /** The attempt of a run with this number, from 1, or else its last. */
+    /** The attempt of a run with this number, from 1, or else its last. An empty name means the last run. */
     Attempt find(String name, Optional<Integer> number) {
-        RecordedRun run = store.list(key).reversed().stream().filter(each -> each.name().equals(name)).findFirst()
+        RecordedRun run = store.list(key).reversed().stream().filter(each -> name.isEmpty() || each.name().equals(name)).findFirst()
                 .orElseThrow(() -> new OrderRefusedException(
-                        key + " has no run " + name + "; `highlander runs " + key.name() + "` lists its runs"));
+                        key + (" has no run " + name).stripTrailing() + "; `highlander runs " + key.name() + "` lists its runs"));
         int wanted = number.orElse(Math.max(1, run.attemptCount()));
         if (wanted < 1 || wanted > run.attemptCount()) {
             throw new OrderRefusedException(
-                    "run " + name + " has no attempt " + wanted + "; it has made " + run.attemptCount());
+                    "run " + run.name() + " has no attempt " + wanted + "; it has made " + run.attemptCount());
         }
         int index = run.attempts().size() - 1 - (run.attemptCount() - wanted);
         if (index < 0) {
-            throw new OrderRefusedException("the output of attempt " + wanted + " of run " + name
+            throw new OrderRefusedException("the output of attempt " + wanted + " of run " + run.name()
                     + " is unavailable: it is too old, or no controller saw its pod");
         }
         return run.attempts().get(index);

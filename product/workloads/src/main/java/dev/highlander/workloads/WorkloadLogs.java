@@ -1,6 +1,7 @@
 package dev.highlander.workloads;
 
 import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
@@ -23,29 +24,38 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the logs of workloads' pods. */
 public final class WorkloadLogs {
     private static final Logger log = LoggerFactory.getLogger(WorkloadLogs.class);
+ private static final int MAX_LISTED = 200;
 
     private final KubernetesClient client;
     private final Function<WorkloadKey, List<Pod>> podsOf;
     private final RecordStore records;
     private final RunStore runs;
     private final HolderHistory holders;
+ private final Predicate<WorkloadKey> isHostProgram;
+ private final InstantSource clock;
 
     WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records, RunStore runs,
-            HolderHistory holders) {
+            HolderHistory holders, Predicate<WorkloadKey> isHostProgram, InstantSource clock) {
+ this.isHostProgram = isHostProgram;
+ this.clock = clock;
         this.holders = holders;
         this.records = records;
         this.runs = runs;
@@ -63,9 +73,16 @@ public final class WorkloadLogs {
      * @param last only lines of the last so many seconds
      * @param since only lines from that second on; of no account beside {@code last}
      * @param timestamps whether each line begins with its time
+     * @param until only lines before that time; for host programs
+     * @param allAttempts whether a host program's earlier attempts count too
      */
     public record Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-            Optional<Integer> last, Optional<Instant> since, boolean timestamps) {}
+            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until, boolean allAttempts) {
+        /** Of one attempt, up to its end. */
+        public Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail, Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
+            this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
+        }
+    }
 
     /**
      * A log as it is at that moment.
@@ -89,6 +106,14 @@ public final class WorkloadLogs {
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the cluster has no such log, or does not answer
      */
     public Log open(WorkloadKey key, Part part) {
+        HostLogs host = hostLogs(key, part);
+        if (host != null && !part.previous && (part.allAttempts || part.until.isPresent())) {
+            return host.ofAllAttempts(() -> ofLastAttempt(key, part));
+        }
+        return ofLastAttempt(key, part);
+    }
+
+    private Log ofLastAttempt(WorkloadKey key, Part part) {
         Optional<Attempt> ofRun = key.kind() == WorkloadKind.CRON_JOB && part.container.isEmpty()
                 ? new RunLogs(runs, key).last(part.pod, part.previous)
                 : Optional.empty();
@@ -98,14 +123,63 @@ public final class WorkloadLogs {
     /**
      * Opens the log of an attempt of a cron job's run: its pod's, or the lines that the history has kept.
      *
+     * @param run its name; empty for the last run
      * @param attempt its number, from 1; the last if empty
      * @throws OrderRefusedException if there is no such run or attempt, or its output is no longer kept
      */
     public Log open(WorkloadKey key, String run, Optional<Integer> attempt, Part part) {
-        return ofAttempt(key, new RunLogs(runs, key).find(run, attempt), part);
+        Attempt found;
+        try {
+            found = new RunLogs(runs, key).find(run, attempt);
+        } catch (OrderRefusedException e) {
+            HostLogs host = hostLogs(key, part);
+            if (host == null) {
+                throw e;
+            }
+            return host.ofOldRun(run, attempt, e);
+        }
+        return ofAttempt(key, found, part);
+    }
+
+    /** A host program's archived {@code logs}, the newest first, and the {@code problems} with reading them, as a JSON tree. */
+    public Map<String, Object> listArchived(WorkloadKey key, Optional<String> run, Optional<Instant> until) {
+        Map<String, String> filter = new TreeMap<>(Map.of("limit", Integer.toString(MAX_LISTED)));
+        run.ifPresent(name -> filter.put("run", name));
+        until.ifPresent(time -> filter.put("until", time.toString()));
+        LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
+        return Map.of("problems", found.problems(), "logs", found.entries().reversed().stream().limit(MAX_LISTED)
+                .map(entry -> Map.of("server", entry.server(), "id", entry.folder(), "run", entry.log().run(), "attempt", entry.log().attemptId(),
+                        "startedAt", entry.log().startedAt().toString(), "firstPage", entry.firstSegment() + 1, "lastPage", entry.lastSegment() + 1))
+                .toList());
+    }
+
+    /** Opens one of the logs of {@link #listArchived}, or one of its pages. */
+    public Log openArchived(WorkloadKey key, String server, String id, Optional<Integer> page) {
+        ArchivedLog named = ArchivedLog.parse(id).orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key));
+        Map<String, String> options = page.isEmpty() ? Map.of() : Map.of("segment", Integer.toString(page.get() - 1));
+        return new Log(named.pod(), 1, new ArchivedOutput(new LogArchiveClient(client, key), List.of(new LogArchiveClient.Entry(server, id, 0, 0)), options, false));
+    }
+
+    /** Null unless the part is of a host program, whose servers archive its output. */
+    private @Nullable HostLogs hostLogs(WorkloadKey key, Part part) {
+        if (isHostProgram.test(key) && part.container.orElse("main").equals("main")) {
+            return new HostLogs(new LogArchiveClient(client, key), part, clock.instant());
+        }
+        if (part.until.isPresent()) {
+            throw new OrderRefusedException("only the log of a host program can be read up to a time; leave out --until");
+        }
+        return null;
     }
 
     private Log ofAttempt(WorkloadKey key, Attempt attempt, Part part) {
+        HostLogs host = hostLogs(key, part);
+        if (host == null) {
+            return fromPodOrHistory(key, attempt, part);
+        }
+        return host.ofAttempt(attempt, () -> fromPodOrHistory(key, attempt, part), () -> fromHistory(key, attempt, part));
+    }
+
+    private Log fromPodOrHistory(WorkloadKey key, Attempt attempt, Part part) {
         Optional<Pod> pod = podsOf.apply(key).stream().filter(
                 each -> Attempts.of(each, Optional.empty()).stream().anyMatch(shown -> shown.id().equals(attempt.id())))
                 .filter(each -> !attempt.result().hasEnded() || !each.isMarkedForDeletion()).findFirst();
@@ -124,10 +198,34 @@ public final class WorkloadLogs {
             throw new OrderRefusedException("pod " + attempt.pod() + " is gone, and only the output of its container "
                     + attempt.container() + " was kept");
         }
+        try {
+            return fromHistory(key, attempt, part);
+        } catch (OrderRefusedException e) {
+            throw isHostProgram.test(key) ? new OrderRefusedException("the attempt of " + attempt.startedAt()
+                    + " has no log: it printed nothing, or its log has been deleted") : e;
+        }
+    }
+
+    private Log fromHistory(WorkloadKey key, Attempt attempt, Part part) {
         return new Log(attempt.pod(), 1, text(new RunLogs(runs, key).keptOutput(attempt), List.of(), part));
     }
 
     private Log ofPod(WorkloadKey key, Part part) {
+        HostLogs host = hostLogs(key, part);
+        List<Attempt> present = podsOf.apply(key).stream().filter(pod -> part.pod.map(pod.getMetadata().getName()::equals).orElse(true))
+                .flatMap(pod -> Attempts.current(pod).stream()).toList();
+        if (host == null || key.kind() != WorkloadKind.PROCESS || (!part.previous && !present.isEmpty())) {
+            return fromPodOrLastExit(key, part);
+        }
+        Set<String> running = present.stream().filter(attempt -> !attempt.result().hasEnded()).map(Attempt::id).collect(Collectors.toSet());
+        return host.ofEarlierStart(running, records.history(key).lastExit(), () -> fromPodOrLastExit(key, part));
+    }
+
+    static String describe(RunHistory.Exit exit) {
+        return "pod " + exit.pod() + " exited with code " + exit.exitCode() + " at " + exit.time();
+    }
+
+    private Log fromPodOrLastExit(WorkloadKey key, Part part) {
         RunHistory.Exit saved = records.history(key).lastExit();
         List<Pod> pods = key.kind() == WorkloadKind.PROCESS
                 ? podsOf.apply(key).stream().sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
@@ -151,8 +249,7 @@ public final class WorkloadLogs {
                 ? found.filter(pod -> new PodFacts(pod).restartsInPlace() > 0).isEmpty()
                 : found.filter(pod -> !Attempts.of(pod, Optional.empty()).isEmpty()).isEmpty();
         if (!saved.id().isEmpty() && ofMain && nodeLacksIt && part.pod.map(saved.pod()::equals).orElse(true)) {
-            String ending = saved.time() + " highlander: pod " + saved.pod() + " exited with code " + saved.exitCode()
-                    + " at " + saved.time();
+            String ending = saved.time() + " highlander: " + describe(saved);
             return new Log(saved.pod(), pods.size(), text(saved.log(), List.of(ending), part));
         }
         Pod chosen = found

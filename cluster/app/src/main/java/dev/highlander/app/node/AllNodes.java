@@ -16,6 +16,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -102,6 +103,11 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
     }
 
     @Override
+public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
+return of(node).logArchive(node, namespace, workload, query);
+}
+
+@Override
     public Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
         return of(node).exec(node, target, command, wanted);
     }

@@ -1,5 +1,6 @@
 package dev.highlander.app.node;
 
+import dev.highlander.controlplane.node.internal.LogRetention;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import java.util.List;
 import java.util.Locale;
@@ -9,8 +10,14 @@ import java.util.Optional;
  * A node's container runtime and its settings.
  *
  * @param podRange the pod CIDR of the process runtime; empty for the host network
+ * @param logs the limits for the logs of host programs; its type is no API
  */
-public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
+public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs) {
+/** With the default limits for logs. */
+public RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
+this(kind, podRange, LogRetention.DEFAULT);
+}
+
     /** Returns a choice without a pod CIDR. */
     public static RuntimeChoice of(RuntimeKind kind) {
         return new RuntimeChoice(kind, Optional.empty());

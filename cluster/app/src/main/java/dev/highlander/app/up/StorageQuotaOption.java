@@ -26,9 +26,14 @@ final class StorageQuotaOption {
         if (quota == null) {
             return Math.max(8 * SMALLEST, (Runtime.getRuntime().maxMemory() - BASE) / 3);
         }
-        String expected = NAME + " " + quota + ": expected a size of at least 1Mi, such as 500Mi or 2Gi";
+        return parseSize(NAME, quota);
+}
+
+/** An option's value in bytes. */
+static long parseSize(String option, String value) {
+String expected = option + " " + value + ": expected a size of at least 1Mi, such as 500Mi or 2Gi";
         try {
-            long bytes = Quantity.parse(quota).value();
+            long bytes = Quantity.parse(value).value();
             if (bytes < SMALLEST) {
                 throw new UserError(expected);
             }

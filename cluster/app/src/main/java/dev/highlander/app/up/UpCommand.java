@@ -112,6 +112,9 @@ public final class UpCommand implements Callable<Integer> {
     @Mixin
     StorageQuotaOption quota = new StorageQuotaOption();
 
+@Mixin
+LogRetentionOptions logs = new LogRetentionOptions();
+
     @Mixin
     ServiceRangeOption serviceRange = new ServiceRangeOption();
 
@@ -189,9 +192,9 @@ public final class UpCommand implements Callable<Integer> {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
-        RuntimeChoice containers = runtime == null && isNewWithHostPrograms(loaded)
+        RuntimeChoice containers = logs.applyTo(runtime == null && isNewWithHostPrograms(loaded)
                 ? podRange.choose(RuntimeKind.PROCESS, services)
-                : requested;
+                : requested, nodes > 0);
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());

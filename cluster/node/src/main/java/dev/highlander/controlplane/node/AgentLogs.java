@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.node;
 
+import dev.highlander.controlplane.node.internal.LogArchive;
+import dev.highlander.controlplane.node.internal.LogArchiveReader;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
@@ -44,6 +46,12 @@ final class AgentLogs implements PodLogs {
                 .flatMap(observed -> Optional.ofNullable(observed.containers().get(chosen)));
         Attempt attempt = attempt(pod, chosen, history, options);
         return runtime.log(attempt, options).orElseGet(InputStream::nullInputStream);
+    }
+
+    @Override
+    public InputStream openArchive(String namespace, String workload, Map<String, String> query) throws Unavailable, IOException {
+        LogArchive archive = runtime.logArchive().orElse(null);
+        return archive == null ? InputStream.nullInputStream() : new LogArchiveReader(archive, query).open(namespace, workload);
     }
 
     private static Attempt attempt(Pod pod, String container, Optional<ContainerHistory> history, LogOptions options)

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the {@code log} subresource of a node's pods. */
@@ -16,6 +17,11 @@ public interface PodLogs {
      */
     InputStream open(String namespace, String pod, @Nullable String container, LogOptions options)
             throws Unavailable, IOException;
+
+    /** Lists or reads the archived logs of the host program {@code KIND:NAME}; empty on a node without an archive. The query is no API. */
+    default InputStream openArchive(String namespace, String workload, Map<String, String> query) throws Unavailable, IOException {
+        return InputStream.nullInputStream();
+    }
 
     /** The requested pod, container or log is not available. */
     final class Unavailable extends Exception {

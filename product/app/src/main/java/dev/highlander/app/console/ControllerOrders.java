@@ -85,6 +85,16 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public Map<String, Object> archivedLogs(Name workload, Optional<String> run, Optional<Instant> until) {
+        return workloads.logs().listArchived(key(workload), run, until);
+    }
+
+    @Override
+    public Log archivedLog(Name workload, String server, String id, Optional<Integer> page) {
+        return refusing(() -> view(workloads.logs().openArchived(key(workload), server, id, page)));
+    }
+
+    @Override
     public Log runLog(Name workload, String run, Optional<Integer> attempt, LogPart part) {
         return refusing(() -> view(workloads.logs().open(cronJob(workload), run, attempt, part(part))));
     }
@@ -127,7 +137,7 @@ public final class ControllerOrders implements WorkloadControl {
 
     private static WorkloadLogs.Part part(LogPart part) {
         return new WorkloadLogs.Part(part.pod(), part.container(), part.previous(), part.tail(), part.last(),
-                part.since(), part.timestamps());
+                part.since(), part.timestamps(), part.until(), part.allAttempts());
     }
 
     private static Log view(WorkloadLogs.Log log) {

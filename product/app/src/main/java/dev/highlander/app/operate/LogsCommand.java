@@ -5,6 +5,8 @@ import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Parameters;
         "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
         "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
         "  highlander logs backup --run backup-29979480 --attempt 1",
+ "  highlander logs backup --since 8d --until 7d",
         "  highlander logs --previous now-and-then     the previous container's log", "",
         "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
 public final class LogsCommand extends ConsoleCommand {
@@ -42,9 +45,13 @@ public final class LogsCommand extends ConsoleCommand {
     @Nullable
     Integer tail;
 
-    @Option(names = "--since", paramLabel = "DURATION", description = "Only what was written in the last 30s, 10m, 2h …")
+    @Option(names = "--since", paramLabel = "TIME", description = "Only what was written since then: 10m or 7d ago, or a local or RFC 3339 time. For a host program, of all attempts.")
     @Nullable
     String since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "Only what a host program wrote before then, in all attempts.")
+    @Nullable
+    String until;
 
     @Option(names = {"-p",
         "--previous"}, description = "The log of the previous container. For a cron job, its last failed attempt.")
@@ -87,7 +94,7 @@ public final class LogsCommand extends ConsoleCommand {
         put(query, "container", container);
         Map<String, String> first = new LinkedHashMap<>(query);
         put(first, "tail", tail == null ? null : tail.toString());
-        put(first, "sinceSeconds", since == null ? null : Long.toString(seconds(since)));
+        putTimes(first);
         try {
             if (follow) {
                 follow(console, first, query);
@@ -170,9 +177,26 @@ public final class LogsCommand extends ConsoleCommand {
                 };
     }
 
-    private static long seconds(String text) {
-        return Spans.parse(text).map(Duration::toSeconds).filter(seconds -> seconds > 0)
-                .orElseThrow(() -> new UserError("--since " + text + ": expected a duration such as 30s, 10m or 2h"));
+    private void putTimes(Map<String, String> query) {
+        Instant now = InstantSource.system().instant();
+        Instant start = Instant.MIN;
+        if (since != null) {
+            start = RunFilterOptions.time("--since", since, now);
+            query.put("allAttempts", "true");
+            // A duration counts by the server's clock.
+            long seconds = Spans.parse(since).orElse(Duration.ZERO).toSeconds();
+            query.putAll(seconds > 0 ? Map.of("sinceSeconds", Long.toString(seconds)) : Map.of("sinceTime", start.toString()));
+        }
+        if (until != null) {
+            Instant end = RunFilterOptions.time("--until", until, now);
+            if (follow) {
+                throw new UserError("--until ends the log, so there is nothing to --follow");
+            }
+            if (start.isAfter(end)) {
+                throw new UserError("--since " + since + " is after --until " + until + "; swap them");
+            }
+            query.put("untilTime", end.toString());
+        }
     }
 
     private static void put(Map<String, String> query, String name, @Nullable String value) {

@@ -63,7 +63,7 @@ final class RunFilterOptions {
         return query;
     }
 
-    private static Instant time(String option, String text, Instant now) {
+    static Instant time(String option, String text, Instant now) {
         Matcher days = DAYS.matcher(text);
         if (days.matches()) {
             return now.minus(Duration.ofDays(Long.parseLong(days.group(1))));

@@ -50,7 +50,7 @@ public final class QueryParameters {
     WorkloadControl.LogPart logPart() {
         return new WorkloadControl.LogPart(text("pod"), text("container"), flag("previous"),
                 number("tail"), number("sinceSeconds"),
-                time("sinceTime"), flag("timestamps"));
+                time("sinceTime"), flag("timestamps"), time("untilTime"), flag("allAttempts"));
     }
 
     Optional<Instant> time(String name) {

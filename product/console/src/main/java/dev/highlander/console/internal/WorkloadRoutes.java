@@ -51,7 +51,8 @@ public final class WorkloadRoutes {
     private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
-    private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
+    private static final Pattern ARCHIVE = Pattern.compile("/api/archived-logs/" + NAME);
+ private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
 
@@ -78,7 +79,11 @@ public final class WorkloadRoutes {
         return LOG.matcher(path).matches();
     }
 
-    public static boolean isRuns(String path) {
+    public static boolean isArchive(String path) {
+ return ARCHIVE.matcher(path).matches();
+}
+
+public static boolean isRuns(String path) {
         return path.equals(RunSearch.PATH) || RUNS.matcher(path).matches();
     }
 
@@ -123,6 +128,10 @@ public final class WorkloadRoutes {
     public BufferedResponse outage(String path, QueryParameters query) {
         return show(OUTAGE, path, query,
                 workload -> BufferedResponse.success(control.expectedOutage(workload.fullName())));
+    }
+
+    public BufferedResponse archive(String path, QueryParameters query) {
+        return show(ARCHIVE, path, query, workload -> BufferedResponse.success(control.archivedLogs(workload.fullName(), query.text("run"), query.time("until"))));
     }
 
     public BufferedResponse runs(String path, QueryParameters query) {
@@ -294,13 +303,20 @@ public final class WorkloadRoutes {
 
     WorkloadControl.Log openLog(String path, QueryParameters query) {
         WorkloadControl.Name workload = find(LOG, path, query);
+        if (query.has("id")) {
+            String server = query.text("server").orElseThrow(() -> new InvalidRequest(400, "server: expected the name of the log's server"));
+            return control.archivedLog(workload, server, query.raw("id"), query.number("page"));
+        }
         WorkloadControl.LogPart part = query.logPart();
         Optional<String> run = query.text("run");
         Optional<Integer> attempt = query.number("attempt");
-        if (run.isEmpty() ? attempt.isPresent() : part.previous() || part.pod().isPresent()) {
+        if (run.isEmpty() && attempt.isEmpty()) {
+ return control.log(workload, part);
+}
+if (part.previous() || part.pod().isPresent()) {
             throw new InvalidRequest(400, "choose a log either by run and attempt, or by pod and previous");
         }
-        return run.isEmpty() ? control.log(workload, part) : control.runLog(workload, run.get(), attempt, part);
+        return control.runLog(workload, run.orElse(""), attempt, part);
     }
 
     /** The message for an unknown workload. It lists those of the same name in other namespaces or kinds. */

@@ -84,6 +84,7 @@ public interface WorkloadControl {
     /**
      * Opens the log of a run.
      *
+     * @param run its name; empty for the last run
      * @param attempt its number, from 1; the last if empty
      * @throws RefusedException if there is none
      */
@@ -163,6 +164,20 @@ public interface WorkloadControl {
      */
     Log log(Name workload, LogPart part);
 
+    /** A host program's archived {@code logs}, the newest first, and the {@code problems} with reading them, as a JSON tree. */
+    default Map<String, Object> archivedLogs(Name workload, Optional<String> run, Optional<Instant> until) {
+        return Map.of("logs", List.of(), "problems", List.of());
+    }
+
+    /**
+     * Opens one of the {@link #archivedLogs}, or one of its pages.
+     *
+     * @throws RefusedException if the id is invalid
+     */
+    default Log archivedLog(Name workload, String server, String id, Optional<Integer> page) {
+        throw new RefusedException("this controller archives no logs");
+    }
+
     /**
      * Selects a log and its lines.
      *
@@ -173,9 +188,16 @@ public interface WorkloadControl {
      * @param last the maximum age of a line, in seconds
      * @param since the earliest time of a line; ignored if {@code last} is set
      * @param timestamps whether each line begins with its time
+     * @param until only lines before that time; for host programs
+     * @param allAttempts whether a host program's earlier attempts count too
      */
     record LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-            Optional<Integer> last, Optional<Instant> since, boolean timestamps) {}
+            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until, boolean allAttempts) {
+        /** Of one attempt, up to its end. */
+        public LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail, Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
+            this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
+        }
+    }
 
     /**
      * An open log.

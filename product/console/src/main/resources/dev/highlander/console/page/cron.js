@@ -2,11 +2,10 @@
 
 import { stopRun } from './actions.js';
 import { $, ages, now, request } from './link.js';
-import { plainLog } from './logs.js';
 import { children } from './morph.js';
 import { followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone } from './runs.js';
 import { pager, table } from './table.js';
-import { duration, fact, h, problem, sinceText, svg, timestamp } from './view.js';
+import { duration, fact, h, isHostProgram, plainLog, problem, sinceText, svg, timestamp, workloadAddress } from './view.js';
 
 const PAGE_SIZE = 10;
 const HISTORY_INTERVAL = 1000;
@@ -108,7 +107,13 @@ function attempts(run) {
     h('ol', { class: 'attempts' }, numbered(run).map((attempt) => h('li', {},
       h('button', { class: 'act', type: 'button', 'data-attempt': attempt.number, 'aria-pressed': String(attempt.number === chosen) }, `Attempt ${attempt.number}`),
       runBadge(attempt), h('span', { class: 'note' }, runStart(attempt), ' · ', runDuration(attempt), attempt.server ? ` · ${attempt.server}` : '', attempt.message ? ` · ${attempt.message}` : '')))),
+    opened.text && isHostProgram(workload) ? wholeLogLink(run, numbered(run).find((attempt) => attempt.number === chosen)) : '',
     opened.text ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Output of the attempt' }, opened.text) : h('p', { class: 'note' }, opened.note ?? 'Loading…'));
+}
+
+function wholeLogLink(run, attempt) {
+  const query = new URLSearchParams({ run: run.name, ...attempt && { attempt: attempt.id } });
+  return h('p', { class: 'note' }, `The last ${OUTPUT_LINES} lines. `, h('a', { href: `${workloadAddress(workload)}/logs?${query}` }, 'Whole log'));
 }
 
 /** Reads the output again while the run is active, and once more when it has ended. */

@@ -2,7 +2,7 @@
 
 import { $, RequestError, request, setText } from './link.js';
 import { children } from './morph.js';
-import { h } from './view.js';
+import { h, isHostProgram, layout, plainLog, workloadAddress } from './view.js';
 
 const POLL_INTERVAL = 2000;
 const TAIL = 500;
@@ -13,9 +13,6 @@ let loading = false;
 let loadedAt = -Infinity;
 let source = ''; // the pod whose lines are shown
 let round = 0; // only the newest request may draw
-
-/** A log without terminal colour codes. */
-export const plainLog = (text) => text.replace(/\x1b\[[0-9;]*[A-Za-z]/g, '');
 
 /** Called after each poll of the page, with the workload's detail. */
 export function followLog(w) {
@@ -52,7 +49,9 @@ async function load(switched = false) {
   const mine = ++round;
   const log = $('log');
   loading = true;
-  $('log-all').href = address();
+  const archived = isHostProgram(workload);
+  Object.assign($('log-all'), { href: archived ? `${workloadAddress(workload)}/logs` : address(), target: archived ? '' : '_blank' });
+  setText('log-all', archived ? 'All logs' : 'Full log');
   try {
     const { headers, text } = await request(address({ tail: TAIL }));
     if (mine !== round) return;
@@ -64,7 +63,7 @@ async function load(switched = false) {
     if (!paused) {
       setText('log', shown);
       log.scrollTop = log.scrollHeight;
-      source = sourceOf(headers);
+      source = layout.hostOnly ? '' : sourceOf(headers);
     }
     setText('log-source', [source, paused ? 'paused while you read' : `last ${TAIL} lines`].filter(Boolean).join(' · '));
     setText('log-note', shown ? '' : text ? 'No line matches the filter.' : 'The log is empty.');

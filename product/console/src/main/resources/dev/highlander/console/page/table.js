@@ -37,6 +37,6 @@ export function pager({ page, pageSize, matches }, what) {
   const turn = (label, to) => h('button', { class: 'act', type: 'button', 'data-page': to, 'aria-disabled': String(to === page) }, label);
   const count = (n) => n.toLocaleString('en');
   return h('nav', { class: 'pager', 'aria-label': `Pages of ${what}` },
-    h('p', { class: 'tally' }, `${count((page - 1) * pageSize + 1)}–${count(Math.min(page * pageSize, matches))} of ${count(matches)}`),
+    h('p', { class: 'tally' }, pageSize === 1 ? `Page ${count(page)} of ${count(last)}` : `${count((page - 1) * pageSize + 1)}–${count(Math.min(page * pageSize, matches))} of ${count(matches)}`),
     turn('First', 1), turn('Previous', Math.max(1, page - 1)), turn('Next', Math.min(last, page + 1)), turn('Last', last));
 }

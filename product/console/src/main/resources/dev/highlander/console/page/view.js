@@ -72,6 +72,12 @@ export function workloadAddress({ type, namespace, name }) {
   return `/workloads/${[type, namespace, name].map(encodeURIComponent).join('/')}`;
 }
 
+/** A log without terminal colour codes. */
+export const plainLog = (text) => text.replace(/\x1b\[[0-9;]*[A-Za-z]/g, '');
+
+/** Whether a workload's detail is that of a host program, whose logs the servers archive. */
+export const isHostProgram = ({ spec, details }) => Boolean(spec.command || spec.script) && !spec.image && !details.injected;
+
 export function fullName({ namespace, name }) {
   return h('span', { class: 'name' }, layout.oneNamespace ? '' : [h('span', { class: 'ns' }, `${namespace}/`), h('wbr')], name);
 }

@@ -3,12 +3,12 @@
 import { switchover, workloadActions } from './actions.js';
 import { followCron } from './cron.js';
 import { $, ages, api, now, open, setText } from './link.js';
-import { followLog, plainLog } from './logs.js';
+import { followLog } from './logs.js';
 import { children } from './morph.js';
 import { historyOf } from './runs.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, plainLog, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };

@@ -1,5 +1,7 @@
 package dev.highlander.workloads.cron;
 
+import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
@@ -7,6 +9,7 @@ import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -57,6 +60,10 @@ final class RunJobs {
     static Job successor(CronState state, Run old) {
         Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()),
                 inheritedAnnotations(old, state.now()));
+        PodTemplateSpec pod = job.getSpec().getTemplate();
+        if (HostProgram.isIn(pod.getSpec())) {
+            pod.getMetadata().getAnnotations().put(ArchivedLog.RUN_ANNOTATION, old.runName());
+        }
         // Changed defaults and limits apply until the run's first attempt.
         int attempts = old.outcome().attemptCount();
         RunParameters.override(job,

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,11 @@ public record Query(Map<String, List<String>> parameters) {
     /** All values of a parameter. */
     public List<String> all(String name) {
         return parameters.getOrDefault(name, List.of());
+    }
+
+    /** Each parameter's value, as by {@link #get}. */
+    public Map<String, String> firstValues() {
+        return parameters.keySet().stream().collect(Collectors.toMap(name -> name, this::get));
     }
 
     public boolean has(String name) {

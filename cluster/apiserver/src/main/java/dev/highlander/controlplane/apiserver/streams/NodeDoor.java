@@ -102,6 +102,9 @@ public final class NodeDoor implements Handler {
             try (connection) {
                 Relay.run(new MessageDuplex(exchange.upgrade(PORT_PROTOCOL), true), connection);
             }
+        } else if (path.size() == 3 && path.getFirst().equals("logArchive")) {
+            exchange.body(0);
+            sendLog(streams.logArchive(node, path.get(1), path.get(2), query.firstValues()), false, exchange);
         } else if (path.equals(List.of("usage"))) {
             exchange.respond(200, Map.of("Content-Type", "application/json"),
                     Json.bytes(UsageDocument.of(streams.usage(node))));
@@ -113,9 +116,13 @@ public final class NodeDoor implements Handler {
     private void log(Target target, Query query, Exchange exchange) throws IOException {
         LogRequest request = PodLogs.request(target.namespace(), target.pod(), target.container(), query);
         exchange.body(0);
-        try (InputStream log = streams.log(node, request);
+        sendLog(streams.log(node, request), request.follow(), exchange);
+}
+
+private static void sendLog(InputStream log, boolean follow, Exchange exchange) throws IOException {
+try (log;
                 Exchange.Stream answer = exchange.stream(200, Map.of("Content-Type", "text/plain"))) {
-            PodLogs.copy(log, request.follow(), exchange, answer);
+            PodLogs.copy(log, follow, exchange, answer);
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,11 @@ public interface NodeStreams {
      * @throws IOException if the node cannot be reached
      */
     InputStream log(String node, LogRequest request) throws IOException;
+
+/** Lists or reads the archived logs of the host program {@code KIND:NAME}; empty on a node without an archive. Only the node interprets the query. */
+default InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
+return InputStream.nullInputStream();
+}
 
     /**
      * Runs a command in a running container.

@@ -7,6 +7,7 @@ import dev.highlander.controlplane.apiserver.http.MessageDuplex;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -18,6 +19,7 @@ import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -26,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /** The client for the kubelet API ({@link NodeDoor}) of nodes on other machines. Thread-safe. */
@@ -77,7 +80,21 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
         }
         URI uri = door(node, "/containerLogs/", List.of(request.namespace(), request.pod(), request.container()),
                 query.toString());
-        HttpResponse<InputStream> answer = ask(HttpRequest.newBuilder(uri).build());
+        return logBody(ask(HttpRequest.newBuilder(uri).build()));
+    }
+
+    @Override
+    public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
+String parameters = query.entrySet().stream().map(each -> encode(each.getKey()) + "=" + encode(each.getValue())).collect(Collectors.joining("&", "?", ""));
+        HttpResponse<InputStream> answer = ask(HttpRequest.newBuilder(door(node, "/logArchive/", List.of(namespace, workload), parameters)).build());
+        if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
+            answer.body().close();
+            return InputStream.nullInputStream(); // a node of 0.7.0
+        }
+        return logBody(answer);
+    }
+
+    private static InputStream logBody(HttpResponse<InputStream> answer) throws IOException {
         if (answer.statusCode() != OK) {
             answer.body().close();
             String reason = reason(answer.headers());

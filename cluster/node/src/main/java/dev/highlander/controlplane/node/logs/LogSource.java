@@ -18,4 +18,9 @@ public interface LogSource {
      * @return a counter that increases with each change; equal to {@code seen} if there was none
      */
     long await(long seen, Duration timeout) throws InterruptedException;
+
+    /** Whether it is a host program's log in the node's archive, and has had output. A reader then marks the files that are missing. */
+    default boolean hasArchivedOutput() {
+        return false;
+    }
 }

@@ -1,15 +1,22 @@
 package dev.highlander.controlplane.node.logs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.highlander.controlplane.node.internal.LogFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +30,13 @@ public final class LogStream extends InputStream {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int BLOCK = 64 * 1024;
     private static final byte[] NEWLINE = {'\n'};
+ private static final byte[] CUT = "highlander: ... output is missing here: it exceeded the limits for logs, or could not be stored ...\n".getBytes(UTF_8);
 
     private final LogSource source;
     private final LogOptions options;
     private final byte @Nullable [] since;
+ private final byte @Nullable [] until;
+ private final long lastFile;
     private volatile boolean closed;
 
     /** Guards all below; held while reading. */
@@ -42,9 +52,21 @@ public final class LogStream extends InputStream {
     private long bytesLeft;
     private boolean lineBegins = true;
     private boolean ended;
+ /** The last file that was opened; -1 before the first. */
+ private long opened = -1;
+ /** Whether files are missing before the next entry. */
+ private boolean cut;
 
     /** Opens a log. The caller handles {@link LogOptions#previous()} by choosing the source. */
     public LogStream(LogSource source, LogOptions options) throws IOException {
+        this(source, options, Optional.empty(), OptionalLong.empty());
+    }
+
+    /** The same, but only with the lines before {@code until}, and only with those of the file {@code segment}. */
+    public LogStream(LogSource source, LogOptions options, Optional<Instant> until, OptionalLong segment) throws IOException {
+        this.until = until.map(LogEntry::time).orElse(null);
+        this.file = segment.orElse(0);
+        this.lastFile = segment.orElse(Long.MAX_VALUE);
         this.source = source;
         this.options = options;
         this.since = options.since().map(LogEntry::time).orElse(null);
@@ -53,6 +75,19 @@ public final class LogStream extends InputStream {
             LogFiles.Position start = LogFiles.tail(source.directory(), options.tail().getAsLong());
             file = start.file();
             offset = start.offset();
+        }
+        if (options.since().isPresent() && source.hasArchivedOutput()) {
+            skipFilesBefore(options.since().get());
+        }
+    }
+
+    /** Clients poll for new lines, and an archived log can have a thousand files. */
+    private void skipFilesBefore(Instant time) throws IOException {
+        for (long number : LogFiles.numbers(source.directory()).tailSet(file, false)) {
+            if (LogFiles.modified(LogFiles.path(source.directory(), number)).isBefore(time)) {
+                file = number;
+                offset = 0;
+            }
         }
     }
 
@@ -119,9 +154,13 @@ public final class LogStream extends InputStream {
             }
             // Check for completion before reading, so that the final output is not missed.
             boolean complete = source.complete();
+ boolean hadOutput = source.hasArchivedOutput();
             if (!advance()) {
                 if (complete || !options.follow()) {
                     ended = true;
+                    if (cut || (hadOutput && opened < 0)) {
+                        markCut(LogEntry.time(LogFiles.modified(LogFiles.path(source.directory(), file))), 0);
+                    }
                 } else {
                     seen = await(seen);
                 }
@@ -162,7 +201,7 @@ public final class LogStream extends InputStream {
     private @Nullable FileChannel open() throws IOException {
         while (channel == null) {
             Long present = LogFiles.numbers(source.directory()).ceiling(file);
-            if (present == null) {
+            if (present == null || present > lastFile) {
                 return null;
             }
             if (present != file) {
@@ -171,6 +210,9 @@ public final class LogStream extends InputStream {
             }
             try {
                 channel = FileChannel.open(LogFiles.path(source.directory(), file), StandardOpenOption.READ);
+                boolean follows = opened == file - 1 || (opened < 0 && Files.exists(LogFiles.path(source.directory(), file - 1)));
+                cut |= offset == 0 && !follows && source.hasArchivedOutput();
+                opened = file;
             } catch (NoSuchFileException _) {
                 file++; // rotated away in between
                 offset = 0;
@@ -211,6 +253,13 @@ public final class LogStream extends InputStream {
 
     private void emit(int from, int length) {
         if (!LogEntry.is(pending, from, length) || (since != null && LogEntry.before(pending, from, since))) {
+            cut = false;
+            return;
+        }
+        if (cut) {
+            markCut(pending, from);
+        }
+        if (until != null && !LogEntry.before(pending, from, until)) {
             return;
         }
         if (options.timestamps() && lineBegins) {
@@ -221,6 +270,19 @@ public final class LogStream extends InputStream {
         if (lineBegins) {
             put(NEWLINE, 0, 1);
         }
+    }
+
+    private void markCut(byte[] time, int from) {
+        if (!lineBegins) {
+            put(NEWLINE, 0, 1);
+        }
+        if (options.timestamps()) {
+            put(time, from, LogEntry.TIME_LENGTH);
+            put(new byte[]{' '}, 0, 1);
+        }
+        put(CUT, 0, CUT.length);
+        lineBegins = true;
+        cut = false;
     }
 
     private void put(byte[] bytes, int from, int length) {

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime;
 
+import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,6 +117,16 @@ public interface ContainerRuntime extends AutoCloseable {
      * @throws StartRefused when nothing was started
      */
     void start(Launch launch) throws StartRefused, IOException, InterruptedException;
+
+    /** The same, with the log in a folder of the {@link #logArchive}. */
+    default void start(Launch launch, Optional<Path> archiveFolder) throws StartRefused, IOException, InterruptedException {
+        start(launch);
+    }
+
+    /** Where the logs of host programs outlive their pods, if it runs any. Its type is no API. */
+    default Optional<LogArchive> logArchive() {
+        return Optional.empty();
+    }
 
     /** Updates a running container's limits. Does nothing if it is not running or limits are unsupported. */
     default void limit(Attempt attempt, Limits limits) throws IOException {}

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.controlplane.node.internal.LogFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * <li>{@code host, unconfined}: written with them; a plain process's mode, and the marker of a run without a cgroup.
  * <li>{@code command, environment, cgroups, user, gate, pod-ip}: written with them; what a plain process has instead of
  *     {@code init, launch, enter}. See {@link HostLauncher}.
+ * <li>{@code archive}: a link to the folder in the node's log archive that has a host program's log instead of {@code log/}.
  * <li>{@code output}: the FIFO for a plain process's output.
  * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
  *     "void" if an agent has ensured that the attempt never runs.
@@ -76,6 +77,23 @@ record AttemptDirectory(Attempt attempt, Path path) {
     void create(String name, String text) throws IOException {
         Files.createFile(file(name), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file(name), text);
+    }
+
+    /** The link is relative, so that it also holds in a copy of the data directory. */
+    void archiveLogIn(Path folder) {
+try {
+        Files.createSymbolicLink(file("archive"), path.toAbsolutePath().normalize().relativize(folder));
+} catch (IOException e) {
+ log.warn("the log of container {} will be deleted with its pod: {}", attempt, e.toString());
+}
+    }
+
+    /** Its folder in the log archive, which need not exist. */
+    Optional<Path> archiveFolder() throws IOException {
+        if (!Files.isSymbolicLink(file("archive"))) {
+            return Optional.empty();
+        }
+        return Optional.of(path.toAbsolutePath().resolve(Files.readSymbolicLink(file("archive"))).normalize());
     }
 
     /** Allocates the space for the exit code, so that it can be recorded on a full disk. */

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
+import java.nio.file.Path;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
@@ -11,9 +12,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +36,7 @@ final class AttemptWatch implements AutoCloseable {
 
     private final WatchService service;
     private final Supervision supervision;
+ private final LongConsumer archiveGrowth;
     private final Map<Attempt, Watched> live = new ConcurrentHashMap<>();
     private final Map<WatchKey, Watched> byKey = new ConcurrentHashMap<>();
     private final Thread thread;
@@ -40,7 +45,8 @@ final class AttemptWatch implements AutoCloseable {
     private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned,
             AtomicBoolean settling) {}
 
-    AttemptWatch(WatchService service, Supervision supervision) {
+    AttemptWatch(WatchService service, Supervision supervision, LongConsumer archiveGrowth) {
+ this.archiveGrowth = archiveGrowth;
         this.service = service;
         this.supervision = supervision;
         this.thread = Thread.ofPlatform().name("node-process-watch").daemon().unstarted(this::run);
@@ -58,7 +64,7 @@ final class AttemptWatch implements AutoCloseable {
         }
         WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
                 StandardWatchEventKinds.ENTRY_MODIFY);
-        Watched watched = new Watched(directory, new OutputCollector(directory), key, new AtomicBoolean(),
+        Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth), key, new AtomicBoolean(),
                 new AtomicBoolean());
         live.put(directory.attempt(), watched);
         byKey.put(key, watched);
@@ -68,6 +74,11 @@ final class AttemptWatch implements AutoCloseable {
     /** The collector of an attempt under watch. */
     Optional<OutputCollector> collector(Attempt attempt) {
         return Optional.ofNullable(live.get(attempt)).map(Watched::output);
+    }
+
+    /** The log directories of the attempts under watch. */
+    Set<Path> logDirectories() {
+        return live.values().stream().map(watched -> watched.output().directory()).collect(Collectors.toSet());
     }
 
     /** Stops watching a finalized attempt. */

@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,8 @@ final class OutputCollector implements LogSource {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
+ private final Optional<Path> archiveFolder;
+ private final LongConsumer archiveGrowth;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** All guarded by {@code lock}. */
@@ -59,7 +63,9 @@ final class OutputCollector implements LogSource {
     /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
     private record Deferred(long errorEnd, long outputEnd) {}
 
-    OutputCollector(AttemptDirectory directory) {
+    OutputCollector(AttemptDirectory directory, LongConsumer archiveGrowth) throws IOException {
+ this.archiveFolder = directory.archiveFolder();
+ this.archiveGrowth = archiveGrowth;
         this.directory = directory;
         this.output = new RawFile(directory.file("stdout"), false);
         this.error = new RawFile(directory.file("stderr"), true);
@@ -67,7 +73,12 @@ final class OutputCollector implements LogSource {
 
     @Override
     public Path directory() {
-        return directory.file("log");
+        return archiveFolder.orElse(directory.file("log"));
+    }
+
+    @Override
+    public boolean hasArchivedOutput() {
+        return archiveFolder.isPresent() && LogWriter.hasCommitted(directory.file("log"));
     }
 
     @Override
@@ -291,8 +302,8 @@ final class OutputCollector implements LogSource {
     private LogWriter writer() throws IOException {
         LogWriter writer = log;
         if (writer == null) {
-            Files.createDirectories(directory());
-            writer = new LogWriter(directory());
+            Path own = Files.createDirectories(directory.file("log"));
+ writer = archiveFolder.isPresent() ? LogWriter.archived(archiveFolder.get(), own, archiveGrowth) : new LogWriter(own);
             output.offset = writer.output();
             error.offset = writer.error();
             output.reclaimed = output.offset;

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogStream;
@@ -66,6 +67,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final HostStops hostStops;
     private final Supervision supervision;
     private final AttemptWatch watch;
+ private final LogArchive archive;
     private final Launcher launcher;
     private final CommandResolver commands;
     private final PodNetworkNamespaces networks;
@@ -81,7 +83,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.records = new PodRecords(directories);
         this.hostStops = new HostStops(machine, records, clock, this::announce);
         this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
-        this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision);
+        this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
+ this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision, archive::grew);
         this.launcher = new Launcher(machine, directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
@@ -226,7 +229,17 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+    public Optional<LogArchive> logArchive() {
+        return Optional.of(archive);
+    }
+
+    @Override
     public void start(Launch asked) throws StartRefused, IOException, InterruptedException {
+        start(asked, Optional.empty());
+    }
+
+    @Override
+    public void start(Launch asked, Optional<Path> archiveFolder) throws StartRefused, IOException, InterruptedException {
         Launch launch = commands.resolve(asked);
         Attempt attempt = launch.attempt();
         List<AttemptDirectory> before = directories.attempts(attempt.pod()).getOrDefault(attempt.container(),
@@ -238,6 +251,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             }
         }
         AttemptDirectory directory = launcher.prepare(launch);
+ archiveFolder.ifPresent(directory::archiveLogIn);
         OutputCollector output = watch.watch(directory);
         for (AttemptDirectory earlier : before) {
             if (earlier.attempt().number() <= attempt.number() - KEPT_ATTEMPTS) {
@@ -351,7 +365,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         if (!Files.exists(directory.path())) {
             return Optional.empty();
         }
-        return Optional.of(watch.collector(attempt).orElseGet(() -> new OutputCollector(directory)));
+        OutputCollector running = watch.collector(attempt).orElse(null);
+ return Optional.of(running != null ? running : new OutputCollector(directory, archive::grew));
     }
 
     @Override
@@ -385,6 +400,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
+ archive.close();
         try {
             watch.close();
             for (PodUid pod : directories.folders().list()) {
@@ -399,7 +415,11 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
     }
 
-    private boolean isIdle(PodUid pod) throws IOException {
+    private Set<Path> openLogs() {
+ return watch.logDirectories();
+}
+
+private boolean isIdle(PodUid pod) throws IOException {
         return directories.attempts(pod).values().stream().allMatch(attempts -> attempts.getLast().ended());
     }
 

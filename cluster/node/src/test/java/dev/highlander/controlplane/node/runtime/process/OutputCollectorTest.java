@@ -21,9 +21,9 @@ class OutputCollectorTest {
     private final Path folder;
     private final OutputCollector collector;
 
-    OutputCollectorTest(@TempDir Path folder) {
+    OutputCollectorTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.collector = new OutputCollector(new AttemptDirectory(new Attempt(new PodUid("pod"), "main", 0), folder));
+        this.collector = new OutputCollector(new AttemptDirectory(new Attempt(new PodUid("pod"), "main", 0), folder), _ -> {});
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.highlander.controlplane.node.logs;
+package dev.highlander.controlplane.node.internal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -6,15 +6,19 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** The rotated files of one log, numbered in order of creation. */
-final class LogFiles {
-    private static final String ENDING = ".log";
+public final class LogFiles {
+    /** The unit in which usual file systems allocate space, also for a folder. */
+ public static final long DISK_BLOCK = 4096;
+ private static final String ENDING = ".log";
     private static final int BLOCK = 64 * 1024;
 
     private LogFiles() {}
@@ -25,28 +29,41 @@ final class LogFiles {
      * @param file the file's number
      * @param offset the byte offset in that file
      */
-    record Position(long file, long offset) {}
+    public record Position(long file, long offset) {}
 
-    static Path path(Path directory, long file) {
+    public static Path path(Path directory, long file) {
         return directory.resolve(String.format(Locale.ROOT, "%08d", file) + ENDING);
     }
 
+    public static long diskSpace(long length) {
+        return Math.ceilDiv(length, DISK_BLOCK) * DISK_BLOCK;
+    }
+
+    /** When a file was last written; the epoch if it is gone. */
+    public static Instant modified(Path file) throws IOException {
+        try {
+            return Files.getLastModifiedTime(file).toInstant();
+        } catch (NoSuchFileException _) {
+            return Instant.EPOCH;
+        }
+    }
+
     /** The numbers of the files that exist, in order. */
-    static NavigableSet<Long> numbers(Path directory) throws IOException {
+    public static NavigableSet<Long> numbers(Path directory) throws IOException {
         NavigableSet<Long> numbers = new TreeSet<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + ENDING)) {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[0-9]".repeat(8) + ENDING)) {
             for (Path file : files) {
                 String name = String.valueOf(file.getFileName());
                 numbers.add(Long.parseLong(name.substring(0, name.length() - ENDING.length())));
             }
-        } catch (NoSuchFileException _) {
-            return numbers; // nothing was written yet
+        } catch (NoSuchFileException | NotDirectoryException _) {
+ return numbers; // nothing was written yet
         }
         return numbers;
     }
 
     /** Returns the start of the last {@code lines} lines, or of the log if it has fewer. */
-    static Position tail(Path directory, long lines) throws IOException {
+    public static Position tail(Path directory, long lines) throws IOException {
         long wanted = lines;
         Position start = new Position(0, 0);
         for (long file : numbers(directory).descendingSet()) {
