@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@code Always}) only has to start, and keeps running. Then all app containers start together. Ephemeral containers
  * run once, when they are added. On termination, sidecars stop last, in reverse order.
  *
- * <p>After a reboot, a pod that has not finished goes through its init containers again, as under a kubelet.
+ * <p>After a reboot, a pod whose containers restart goes through its init containers again, as under a kubelet.
  */
 final class Lifecycle {
     private static final Duration DEFAULT_GRACE = Duration.ofSeconds(30);

@@ -54,11 +54,17 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
                 && (pod.getSpec().getContainers().stream().anyMatch(main -> staysInterrupted(main, policy))
                         || Stream.ofNullable(pod.getSpec().getInitContainers()).flatMap(List::stream)
                                 .anyMatch(init -> !Lifecycle.sidecar(init) && staysInterrupted(init, initPolicy)));
-        return interrupted
+        return interrupted || (refusal.isEmpty() && "Never".equals(policy) && wasStartingAtReboot())
                 ? new PodView(pod, containers, health, obstacles, preparation,
                         Optional.of(new Refusal(TERMINATED, "Pod was stopped because its node shut down.")), prepared,
                         startTime, address, podAddress, scheme, lacks, excused, now, beforeReboot)
                 : this;
+    }
+
+    /** A power cut can lose the files of an attempt that has just started, so a container without any may have run. */
+    private boolean wasStartingAtReboot() {
+        return containers.values().stream().anyMatch(history -> beforeReboot.contains(history.current().attempt()))
+                && pod.getSpec().getContainers().stream().anyMatch(main -> !containers.containsKey(main.getName()));
     }
 
     private boolean staysInterrupted(Container container, String policy) {

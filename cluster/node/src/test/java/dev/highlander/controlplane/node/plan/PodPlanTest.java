@@ -50,6 +50,13 @@ class PodPlanTest {
     }
 
     @Test
+    void aRebootFailsAPodThatNeverRestartsBecauseItsProgramMayHaveStarted() {
+        PodPlan plan = world.policy("Never").init("install").exited("install", 0, 0, 0, Instant.EPOCH).reboot().decide();
+        assertThat(plan.actions()).isEmpty();
+        assertThat(plan.status().getPhase()).isEqualTo("Failed");
+    }
+
+    @Test
     void aRebootRunsNothingOfAPodThatHasFinished() {
         PodPlan plan = world.policy("OnFailure").init("install").exited("install", 0, 0, 0, Instant.EPOCH)
                 .exited("main", 0, 0, 0, Instant.EPOCH).reboot().decide();
