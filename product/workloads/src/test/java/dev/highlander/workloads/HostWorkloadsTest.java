@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
@@ -17,11 +18,14 @@ import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.render.Safeguards;
+import dev.highlander.workloads.render.WorkloadGuard;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -30,6 +34,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,12 +42,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The controller's side of host programs. */
 class HostWorkloadsTest {
+    private static final RenderIdentity IDENTITY = new RenderIdentity("c-1", "east", "team");
     private static final Instant NOW = Instant.parse("2027-03-01T12:00:01Z");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             PROCESS  | restartPolicy: Always                          | PROCESS
             PROCESS  | guard: {}                                      | CONTAINER
+            PROCESS  | failover: true, guard: {}                      | PROCESS
             CRON_JOB | schedule: '@daily'                             | EXCLUSIVE_RUN
             CRON_JOB | schedule: '@daily', concurrencyPolicy: Replace | EXCLUSIVE_RUN
             CRON_JOB | schedule: '@daily', concurrencyPolicy: Allow   | CONCURRENT_RUN
@@ -54,6 +61,33 @@ class HostWorkloadsTest {
         assertThat(HostProgram.of(pod, pod.getContainers().getFirst())).contains(new HostProgram(mode, "shop", "/e"));
         assertThat(pod.getHostNetwork()).isTrue();
         assertThat(pod.getDnsPolicy()).isEqualTo("Default");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"user: shop, true", "image: host, false"})
+    void onlyAHostProgramsLimitsReserveNothing(String field, boolean zero) {
+        String fields = field + ", resources: {cpuLimit: '2', memoryLimit: 1Gi, memoryRequest: 1Mi}";
+        Pod pod = (Pod) render(WorkloadKind.PROCESS, fields);
+        new Safeguards("", "", true).applyTo(pod, workload(WorkloadKind.PROCESS, fields).spec().orElseThrow());
+
+        Map<String, Quantity> requests = pod.getSpec().getContainers().getFirst().getResources().getRequests();
+        assertThat(requests).containsEntry("memory", new Quantity("1Mi"));
+        assertThat(requests.get("cpu")).isEqualTo(zero ? new Quantity("0") : null);
+    }
+
+    @Test
+    void theGuardOfAProgramWithFailoverIsRootAndHasNoneOfItsSettings() {
+        String fields = "failover: true, guard: {}, securityContext: {runAsUser: 33}, workingDir: /srv, env: {LD_PRELOAD: /a.so}";
+        Workload workload = workload(WorkloadKind.PROCESS, fields);
+        Pod pod = (Pod) render(WorkloadKind.PROCESS, fields);
+        WorkloadGuard.applyTo(pod, workload, WorkloadGuard.settings(workload, "", "guard", IDENTITY).orElseThrow());
+
+        assertThat(pod.getSpec().getNodeSelector()).containsKey(HostProgram.FAILOVER_NODE_LABEL);
+        assertThat(pod.getSpec().getInitContainers()).hasSize(2).allSatisfy(container -> {
+            assertThat(container.getSecurityContext().getRunAsUser()).isZero();
+            assertThat(container.getWorkingDir()).isNull();
+            assertThat(container.getEnv()).noneMatch(variable -> variable.getName().equals("LD_PRELOAD"));
+        });
     }
 
     @Test
@@ -108,7 +142,10 @@ class HostWorkloadsTest {
     }
 
     private static HasMetadata render(WorkloadKind kind, String fields) {
-        return Renderer.desired(Workloads.of(kind, "{name: w, command: [work], " + fields + "}"),
-                new RenderIdentity("c-1", "east", "team")).getFirst().object();
+        return Renderer.desired(workload(kind, fields), IDENTITY).getFirst().object();
+    }
+
+    private static Workload workload(WorkloadKind kind, String fields) {
+        return Workloads.of(kind, "{name: w, command: [work], " + fields + "}");
     }
 }

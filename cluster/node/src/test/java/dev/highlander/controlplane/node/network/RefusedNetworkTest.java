@@ -64,7 +64,7 @@ class RefusedNetworkTest {
         }
     }
 
-    private static Service service(TestCluster cluster, String name, String type, int target) {
+    static Service service(TestCluster cluster, String name, String type, int target) {
         cluster.client().resource(new EndpointSliceBuilder().withNewMetadata().withNamespace("default").withName(name)
                 .addToLabels("kubernetes.io/service-name", name).endMetadata().withAddressType("IPv4")
                 .addNewPort().withName("").withProtocol("TCP").withPort(target).endPort()

@@ -53,7 +53,7 @@ supervise() {
     exec 4>&-
 
     # The node has filled this file, so overwriting it needs no free space. A copy-on-write file system does, and we wait for it.
-    until echo "$code end" 1<>exit || [ ! -e claim ]; do sleep 1; done
+    until echo "$code end" 1<>./exit || [ ! -e claim ]; do sleep 1; done
 
     # A shutdown signals one process after the other, and the command may have exited before our turn: stay for a moment.
     # Not if that would delay a stop that the node asked for, or the end of a short command.
@@ -141,8 +141,8 @@ cd "$2" || exit 125
 shift 2
 case $step in
 supervise) supervise ;;
-start) start ;;
-granted) granted ;;
+start) start "$@" ;;
+granted) granted "$@" ;;
 exec)
     exec 8>&2 3>/dev/null
     join_cgroups
