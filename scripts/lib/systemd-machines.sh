@@ -8,13 +8,15 @@ fail() { echo "$script: $*" >&2; exit 1; }
 command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || fail "install the packages debootstrap and systemd-container"
 [ "${PRIVATE_MOUNTS_OF:-}" = $$ ] || PRIVATE_MOUNTS_OF=$$ exec unshare --mount "$0" "$@"
 
+root_packages=systemd-sysv,dbus,cron,logrotate,nginx,sudo,procps,iproute2,dnsmasq-base,openssl,redis-server,exim4-daemon-light
+
 build_root() {
   rm -rf "$root.part"
   mkdir -p "$root.part/etc/dpkg/dpkg.cfg.d"
   printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/locale/*' >"$root.part/etc/dpkg/dpkg.cfg.d/quick"
-  unshare --mount --pid --fork --mount-proc debootstrap --variant=minbase --include=systemd-sysv,dbus,cron,logrotate,nginx,sudo,procps \
+  unshare --mount --pid --fork --mount-proc debootstrap --variant=minbase --include=$root_packages \
     trixie "$root.part" "${HIGHLANDER_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)}"
-  rm -f "$root.part"/etc/systemd/system/{multi-user.target.wants/{cron,nginx}.service,timers.target.wants/*}
+  rm -f "$root.part"/etc/systemd/system/{multi-user.target.wants/{cron,nginx,redis-server,exim4}.service,timers.target.wants/*}
   echo server >"$root.part/etc/hostname"
   echo '127.0.0.1 localhost server' >"$root.part/etc/hosts"
   mv -T "$root.part" "$root"
@@ -28,6 +30,23 @@ build_package() {
   "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --sun-misc-unsafe-memory-access=allow -Dhighlander.home="$PWD" \
     -cp 'deploy/image/target/lib/*' dev.highlander.image.DistCommand --small --out "$work/dist"
   mv "$work"/dist/*.deb "$logs/highlander.deb"
+}
+
+build_previous_package() {
+  local checkout=$logs/previous
+  rm -rf "$checkout"
+  git clone --quiet --shared . "$checkout"
+  git -C "$checkout" checkout --quiet "$(sed -n 's/^last_release=\([0-9a-f]*\).*/\1/p' scripts/e2e)"
+  cd "$checkout"
+  mvn -B -ntp -Dbuild.quick=true -DskipTests -pl cluster/app,deploy/image -am package
+  logs=$checkout build_package
+}
+
+# Provides /shared/previous.deb: the package in $PREVIOUS_DEB, or one built from the last release's commit.
+provide_previous_package() {
+  [ -n "${PREVIOUS_DEB:-}" ] || start previous build_previous_package
+  await_started
+  cp "${PREVIOUS_DEB:-$logs/previous/highlander.deb}" "$work/shared/previous.deb"
 }
 
 # Starts a function in the background, with a log.
@@ -49,7 +68,7 @@ await_started() {
 prepare_machines() { # [FILE.deb]
   local package=${1:+$(realpath "$1")}
   cd "$(dirname "$0")/.."
-  root=${XDG_CACHE_HOME:-$HOME/.cache}/highlander/cron-twin-root
+  root=${XDG_CACHE_HOME:-$HOME/.cache}/highlander/cron-twin-root-$(cksum <<<$root_packages | cut -d ' ' -f 1)
   logs=$PWD/target/$script
   cgroup=$(findmnt --first-only -nt cgroup2 -o TARGET)/highlander-$script-$$ || fail "no cgroup2 file system is mounted"
   umask 022
