@@ -126,8 +126,8 @@ final class ConsoleHandler extends Handler.Abstract {
         } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
             log(request, response, callback, path);
         } else if (WorkloadRoutes.isArchive(path)) {
- sendBlocking(request, response, callback, query -> workloads.archive(path, query));
-} else if (WorkloadRoutes.isRuns(path)) {
+            sendBlocking(request, response, callback, query -> workloads.archive(path, query));
+        } else if (WorkloadRoutes.isRuns(path)) {
             sendBlocking(request, response, callback, query -> workloads.runs(path, query));
         } else if (WorkloadRoutes.isTimeline(path)) {
             sendBlocking(request, response, callback, query -> workloads.timeline(path, query));

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 /** The console's HTML pages and static files, loaded once from the class path. */
 final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
-    private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "archive.js", "console.js", "controllers.js",
+    private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "archive.js", "console.js",
+            "controllers.js",
             "cron.js",
             "health.js", "leader.js",
             "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "servers.js", "shards.js", "table.js",
@@ -26,9 +27,9 @@ final class Page {
 
     private static final Pattern ARCHIVE = Pattern.compile(WORKLOAD.pattern() + "/logs");
 
-private final Map<String, BufferedResponse> files = new HashMap<>();
+    private final Map<String, BufferedResponse> files = new HashMap<>();
     private final BufferedResponse workload = page("workload.html", "workload.js", "/");
- private final BufferedResponse archive = page("archive.html", "archive.js", "/");
+    private final BufferedResponse archive = page("archive.html", "archive.js", "/");
 
     Page() {
         SCRIPTS.forEach(name -> add(name, SCRIPT));
@@ -47,9 +48,9 @@ private final Map<String, BufferedResponse> files = new HashMap<>();
     }
 
     Optional<BufferedResponse> file(String path) {
- if (ARCHIVE.matcher(path).matches()) {
- return Optional.of(archive);
-}
+        if (ARCHIVE.matcher(path).matches()) {
+            return Optional.of(archive);
+        }
         return WORKLOAD.matcher(path).matches() ? Optional.of(workload) : Optional.ofNullable(files.get(path));
     }
 

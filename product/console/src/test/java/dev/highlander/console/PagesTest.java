@@ -102,6 +102,29 @@ class PagesTest {
     }
 
     @Test
+    void withOnlyHostProgramsAJobsPageHasNoObjectsOfKubernetes() {
+        source.hostOnly = true;
+        open("/workloads/cronjob/default/daily-report");
+
+        assertThat(browser.text("#name")).isEqualTo("daily-report");
+        assertThat(browser.texts(".pages a")).containsExactly("Workloads", "Runs");
+        assertThat(browser.texts("main h2")).containsExactly("Schedule and runs", "Logs", "Workload events", "Spec");
+    }
+
+    @Test
+    void anArchivedLogIsShownAsTextPageByPage() {
+        open("/workloads/cronjob/default/daily-report/logs");
+        shows("#output", "segment 3" + ScenarioSource.MARKUP);
+
+        browser.find("#pages button:last-child").click();
+        shows("#output", "segment 5");
+        browser.reload();
+        shows("#pages", "Page 3 of 3");
+        assertThat(browser.find("#download").getDomAttribute("href")).endsWith("server=one&id=folder");
+        audit();
+    }
+
+    @Test
     void theViewByNodeKeepsItsNodeInTheAddress() {
         open("/nodes");
         shows("#effects", "db-0 on node-1", "stays down", "paused; run highlander unpause");

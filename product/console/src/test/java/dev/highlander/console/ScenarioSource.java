@@ -1,5 +1,7 @@
 package dev.highlander.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.RaftView;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +27,7 @@ import java.util.stream.Stream;
 final class ScenarioSource extends SampleSource {
     static final String MARKUP = "<img id=\"injected\" src=x onerror=\"document.title='injected'\"></pre><b>'&amp;";
 
+    volatile boolean hostOnly;
     volatile String liveLog = "started\n";
     final AtomicInteger backupHistoryReads = new AtomicInteger();
     private volatile String backupResult = "";
@@ -183,6 +187,23 @@ final class ScenarioSource extends SampleSource {
             case "id-generator" -> withGuardContainer(super.detail(workload));
             default -> super.detail(workload);
         };
+    }
+
+    @Override
+    public Optional<Set<String>> hostOnlyNamespaces() {
+        return hostOnly ? Optional.of(Set.of("default")) : Optional.empty();
+    }
+
+    @Override
+    public Map<String, Object> archivedLogs(Name workload, Optional<String> run, Optional<Instant> until) {
+        return Map.of("problems", List.of(), "logs",
+                List.of(Map.of("server", "one", "id", "folder", "run", "run-1", "attempt", "uid/0",
+                        "startedAt", now.toString(), "firstPage", 3, "lastPage", 5)));
+    }
+
+    @Override
+    public Log archivedLog(Name workload, String server, String id, Optional<Integer> page) {
+        return new Log("pod", 1, new ByteArrayInputStream(("segment " + page.orElseThrow() + MARKUP).getBytes(UTF_8)));
     }
 
     private static WorkloadDetail withGuardContainer(WorkloadDetail d) {

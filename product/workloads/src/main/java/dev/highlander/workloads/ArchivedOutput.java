@@ -3,7 +3,6 @@ package dev.highlander.workloads;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.controlplane.store.Entry;
 import dev.highlander.reconcile.internal.ArchivedLog;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -32,7 +31,8 @@ final class ArchivedOutput extends InputStream {
     private long linesToSkip;
 
     /** {@code options} select the lines of each log. With {@code headings}, a line before each says whose it is. */
-    ArchivedOutput(LogArchiveClient archive, List<LogArchiveClient.Entry> entries, Map<String, String> options, boolean headings) {
+    ArchivedOutput(LogArchiveClient archive, List<LogArchiveClient.Entry> entries, Map<String, String> options,
+            boolean headings) {
         this.archive = archive;
         this.options = options;
         this.headings = headings;
@@ -54,7 +54,8 @@ final class ArchivedOutput extends InputStream {
 
     /** A line that is not the program's. */
     static InputStream note(Instant time, String text, boolean timestamps) {
-        return new ByteArrayInputStream(((timestamps ? time + " " : "") + "highlander: " + text + "\n").getBytes(UTF_8));
+        return new ByteArrayInputStream(
+                ((timestamps ? time + " " : "") + "highlander: " + text + "\n").getBytes(UTF_8));
     }
 
     @Override
@@ -97,8 +98,10 @@ final class ArchivedOutput extends InputStream {
         }
         if (headings) {
             ArchivedLog log = next.log();
-            note = note(log.startedAt(), (log.run().isEmpty() ? archive.key().name() : "run " + log.run()) + " started on " + next.server()
-                    + " at " + log.startedAt().truncatedTo(ChronoUnit.SECONDS), options.containsKey("timestamps"));
+            note = note(log.startedAt(),
+                    (log.run().isEmpty() ? archive.key().name() : "run " + log.run()) + " started on " + next.server()
+                            + " at " + log.startedAt().truncatedTo(ChronoUnit.SECONDS),
+                    options.containsKey("timestamps"));
         }
     }
 
@@ -109,7 +112,8 @@ final class ArchivedOutput extends InputStream {
         linesToSkip = 0;
         note = new ByteArrayInputStream(new byte[]{'\n'});
         current = note(failed.log().startedAt(), "output is missing from here on, because "
-                + LogArchiveClient.unreachable(failed.server(), String.valueOf(error.getMessage())), options.containsKey("timestamps"));
+                + LogArchiveClient.unreachable(failed.server(), String.valueOf(error.getMessage())),
+                options.containsKey("timestamps"));
     }
 
     private long countLines(LogArchiveClient.Entry counted) {
@@ -122,7 +126,8 @@ final class ArchivedOutput extends InputStream {
                 }
             }
         } catch (IOException e) {
-            throw new OrderRefusedException(LogArchiveClient.unreachable(counted.server(), String.valueOf(e.getMessage())));
+            throw new OrderRefusedException(
+                    LogArchiveClient.unreachable(counted.server(), String.valueOf(e.getMessage())));
         }
         return lines;
     }

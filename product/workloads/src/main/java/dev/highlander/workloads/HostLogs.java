@@ -32,9 +32,11 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
         Listing found = archive.list("", filter);
         List<String> notes = new ArrayList<>(found.problems());
         if (found.deletedUntil().isAfter(since().orElse(Instant.EPOCH))) {
-            notes.add("output up to " + found.deletedUntil().truncatedTo(ChronoUnit.SECONDS) + " was deleted by the limits for logs");
+            notes.add("output up to " + found.deletedUntil().truncatedTo(ChronoUnit.SECONDS)
+                    + " was deleted by the limits for logs");
         }
-        if (found.entries().isEmpty() && notes.isEmpty() && part.until().isEmpty() && archive.list("", Map.of("limit", "1")).entries().isEmpty()) {
+        if (found.entries().isEmpty() && notes.isEmpty() && part.until().isEmpty()
+                && archive.list("", Map.of("limit", "1")).entries().isEmpty()) {
             return fallback.get();
         }
         return withNotes(notes, read(found.entries(), found.entries().size() > 1));
@@ -54,7 +56,8 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
         Listing found = archive.list("", Map.of("run", run));
         int index = number.orElse(found.entries().size()) - 1;
         if (index < 0 || index >= found.entries().size()) {
-            throw new OrderRefusedException(Stream.concat(Stream.of(unknown.getMessage()), found.problems().stream()).collect(Collectors.joining("; ")));
+            throw new OrderRefusedException(Stream.concat(Stream.of(unknown.getMessage()), found.problems().stream())
+                    .collect(Collectors.joining("; ")));
         }
         return withNotes(found.problems(), read(List.of(found.entries().get(index)), false));
     }
@@ -64,7 +67,8 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
         Map<String, String> filter = new TreeMap<>(Map.of("limit", Integer.toString(presentAttempts.size() + 1)));
         part.pod().ifPresent(pod -> filter.put("pod", pod));
         Listing found = archive.list("", filter);
-        Entry last = found.entries().reversed().stream().filter(entry -> !presentAttempts.contains(entry.log().attemptId())).findFirst().orElse(null);
+        Entry last = found.entries().reversed().stream()
+                .filter(entry -> !presentAttempts.contains(entry.log().attemptId())).findFirst().orElse(null);
         if (last == null) {
             return found.problems().isEmpty() ? fallback.get() : standIn(found, fallback);
         }
@@ -74,7 +78,8 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
             return log;
         }
         return new Log(log.pod(), 1, new SequenceInputStream(log.text(),
-                ArchivedOutput.note(Timestamps.orEpoch(saved.time()), WorkloadLogs.describe(saved), part.timestamps())));
+                ArchivedOutput.note(Timestamps.orEpoch(saved.time()), WorkloadLogs.describe(saved),
+                        part.timestamps())));
     }
 
     private Log standIn(Listing found, Supplier<Log> excerpt) {

@@ -81,7 +81,8 @@ record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
                 for (String line : lines(request.getValue())) {
                     String[] words = line.split(" ", -1);
                     if (words.length == 3) {
-                        entries.add(new Entry(request.getKey(), words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2])));
+                        entries.add(new Entry(request.getKey(), words[0], Integer.parseInt(words[1]),
+                                Integer.parseInt(words[2])));
                     } else if (Instant.parse(line).isAfter(deletedUntil)) {
                         deletedUntil = Instant.parse(line);
                     }
@@ -106,11 +107,13 @@ record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
     }
 
     private Future<HttpResponse<InputStream>> send(String server, Map<String, String> query) {
-        StringBuilder url = new StringBuilder(client.getMasterUrl().toString().replaceFirst("/$", "") + "/api/v1/namespaces/" + key.namespace()
+        StringBuilder url = new StringBuilder(client.getMasterUrl().toString().replaceFirst("/$", "")
+                + "/api/v1/namespaces/" + key.namespace()
                 + "/pods/" + key.kind().type() + ":" + key.name() + "/log?node=" + URLEncoder.encode(server, UTF_8));
         query.forEach((name, value) -> url.append("&" + name + "=" + URLEncoder.encode(value, UTF_8)));
         HttpClient http = client.getHttpClient();
-        return http.sendAsync(http.newHttpRequestBuilder().uri(url.toString()).forStreaming().build(), InputStream.class)
+        return http
+                .sendAsync(http.newHttpRequestBuilder().uri(url.toString()).forStreaming().build(), InputStream.class)
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -130,7 +133,8 @@ record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
                 if (response.code() == HttpURLConnection.HTTP_NOT_FOUND) {
                     return InputStream.nullInputStream(); // Kubernetes, or an up of 0.7.0
                 }
-                throw new IOException(new JsonMapper().readTree(status).path("message").asText("HTTP " + response.code()));
+                throw new IOException(
+                        new JsonMapper().readTree(status).path("message").asText("HTTP " + response.code()));
             }
         } catch (ExecutionException e) {
             throw new IOException(e.getCause() instanceof TimeoutException ? "no response" : e.getMessage(), e);

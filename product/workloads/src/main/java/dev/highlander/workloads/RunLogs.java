@@ -23,9 +23,11 @@ record RunLogs(RunStore store, WorkloadKey key) {
 
     /** The attempt of a run with this number, from 1, or else its last. An empty name means the last run. */
     Attempt find(String name, Optional<Integer> number) {
-        RecordedRun run = store.list(key).reversed().stream().filter(each -> name.isEmpty() || each.name().equals(name)).findFirst()
+        RecordedRun run = store.list(key).reversed().stream().filter(each -> name.isEmpty() || each.name().equals(name))
+                .findFirst()
                 .orElseThrow(() -> new OrderRefusedException(
-                        key + (" has no run " + name).stripTrailing() + "; `highlander runs " + key.name() + "` lists its runs"));
+                        key + (" has no run " + name).stripTrailing() + "; `highlander runs " + key.name()
+                                + "` lists its runs"));
         int wanted = number.orElse(Math.max(1, run.attemptCount()));
         if (wanted < 1 || wanted > run.attemptCount()) {
             throw new OrderRefusedException(

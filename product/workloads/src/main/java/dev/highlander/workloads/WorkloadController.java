@@ -411,11 +411,13 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The logs of workloads. */
     public WorkloadLogs logs() {
-        return new WorkloadLogs(context.client, context::podsOf, context.records, context.runs, context.holders, this::isHostProgram, context.clock);
+        return new WorkloadLogs(context.client, context::podsOf, context.records, context.runs, context.holders,
+                this::isHostProgram, context.clock);
     }
 
     private boolean isHostProgram(WorkloadKey key) {
-        return context.desired.declared(key).valid().flatMap(Workload::spec).filter(spec -> spec.template().isHostProgram()).isPresent();
+        return context.desired.declared(key).valid().flatMap(Workload::spec)
+                .filter(spec -> spec.template().isHostProgram()).isPresent();
     }
 
     /** How many workloads failed their last reconciliation; zero on a standby. */

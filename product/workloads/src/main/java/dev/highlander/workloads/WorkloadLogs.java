@@ -42,20 +42,20 @@ import org.slf4j.LoggerFactory;
 /** Reads the logs of workloads' pods. */
 public final class WorkloadLogs {
     private static final Logger log = LoggerFactory.getLogger(WorkloadLogs.class);
- private static final int MAX_LISTED = 200;
+    private static final int MAX_LISTED = 200;
 
     private final KubernetesClient client;
     private final Function<WorkloadKey, List<Pod>> podsOf;
     private final RecordStore records;
     private final RunStore runs;
     private final HolderHistory holders;
- private final Predicate<WorkloadKey> isHostProgram;
- private final InstantSource clock;
+    private final Predicate<WorkloadKey> isHostProgram;
+    private final InstantSource clock;
 
     WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records, RunStore runs,
             HolderHistory holders, Predicate<WorkloadKey> isHostProgram, InstantSource clock) {
- this.isHostProgram = isHostProgram;
- this.clock = clock;
+        this.isHostProgram = isHostProgram;
+        this.clock = clock;
         this.holders = holders;
         this.records = records;
         this.runs = runs;
@@ -77,9 +77,11 @@ public final class WorkloadLogs {
      * @param allAttempts whether a host program's earlier attempts count too
      */
     public record Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until, boolean allAttempts) {
+            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until,
+            boolean allAttempts) {
         /** Of one attempt, up to its end. */
-        public Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail, Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
+        public Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
+                Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
             this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
         }
     }
@@ -148,16 +150,20 @@ public final class WorkloadLogs {
         until.ifPresent(time -> filter.put("until", time.toString()));
         LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
         return Map.of("problems", found.problems(), "logs", found.entries().reversed().stream().limit(MAX_LISTED)
-                .map(entry -> Map.of("server", entry.server(), "id", entry.folder(), "run", entry.log().run(), "attempt", entry.log().attemptId(),
-                        "startedAt", entry.log().startedAt().toString(), "firstPage", entry.firstSegment() + 1, "lastPage", entry.lastSegment() + 1))
+                .map(entry -> Map.of("server", entry.server(), "id", entry.folder(), "run", entry.log().run(),
+                        "attempt", entry.log().attemptId(),
+                        "startedAt", entry.log().startedAt().toString(), "firstPage", entry.firstSegment() + 1,
+                        "lastPage", entry.lastSegment() + 1))
                 .toList());
     }
 
     /** Opens one of the logs of {@link #listArchived}, or one of its pages. */
     public Log openArchived(WorkloadKey key, String server, String id, Optional<Integer> page) {
-        ArchivedLog named = ArchivedLog.parse(id).orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key));
+        ArchivedLog named = ArchivedLog.parse(id)
+                .orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key));
         Map<String, String> options = page.isEmpty() ? Map.of() : Map.of("segment", Integer.toString(page.get() - 1));
-        return new Log(named.pod(), 1, new ArchivedOutput(new LogArchiveClient(client, key), List.of(new LogArchiveClient.Entry(server, id, 0, 0)), options, false));
+        return new Log(named.pod(), 1, new ArchivedOutput(new LogArchiveClient(client, key),
+                List.of(new LogArchiveClient.Entry(server, id, 0, 0)), options, false));
     }
 
     /** Null unless the part is of a host program, whose servers archive its output. */
@@ -166,7 +172,8 @@ public final class WorkloadLogs {
             return new HostLogs(new LogArchiveClient(client, key), part, clock.instant());
         }
         if (part.until.isPresent()) {
-            throw new OrderRefusedException("only the log of a host program can be read up to a time; leave out --until");
+            throw new OrderRefusedException(
+                    "only the log of a host program can be read up to a time; leave out --until");
         }
         return null;
     }
@@ -176,7 +183,8 @@ public final class WorkloadLogs {
         if (host == null) {
             return fromPodOrHistory(key, attempt, part);
         }
-        return host.ofAttempt(attempt, () -> fromPodOrHistory(key, attempt, part), () -> fromHistory(key, attempt, part));
+        return host.ofAttempt(attempt, () -> fromPodOrHistory(key, attempt, part),
+                () -> fromHistory(key, attempt, part));
     }
 
     private Log fromPodOrHistory(WorkloadKey key, Attempt attempt, Part part) {
@@ -201,8 +209,10 @@ public final class WorkloadLogs {
         try {
             return fromHistory(key, attempt, part);
         } catch (OrderRefusedException e) {
-            throw isHostProgram.test(key) ? new OrderRefusedException("the attempt of " + attempt.startedAt()
-                    + " has no log: it printed nothing, or its log has been deleted") : e;
+            throw isHostProgram.test(key)
+                    ? new OrderRefusedException("the attempt of " + attempt.startedAt()
+                            + " has no log: it printed nothing, or its log has been deleted")
+                    : e;
         }
     }
 
@@ -212,12 +222,14 @@ public final class WorkloadLogs {
 
     private Log ofPod(WorkloadKey key, Part part) {
         HostLogs host = hostLogs(key, part);
-        List<Attempt> present = podsOf.apply(key).stream().filter(pod -> part.pod.map(pod.getMetadata().getName()::equals).orElse(true))
+        List<Attempt> present = podsOf.apply(key).stream()
+                .filter(pod -> part.pod.map(pod.getMetadata().getName()::equals).orElse(true))
                 .flatMap(pod -> Attempts.current(pod).stream()).toList();
         if (host == null || key.kind() != WorkloadKind.PROCESS || (!part.previous && !present.isEmpty())) {
             return fromPodOrLastExit(key, part);
         }
-        Set<String> running = present.stream().filter(attempt -> !attempt.result().hasEnded()).map(Attempt::id).collect(Collectors.toSet());
+        Set<String> running = present.stream().filter(attempt -> !attempt.result().hasEnded()).map(Attempt::id)
+                .collect(Collectors.toSet());
         return host.ofEarlierStart(running, records.history(key).lastExit(), () -> fromPodOrLastExit(key, part));
     }
 

@@ -103,11 +103,12 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
     }
 
     @Override
-public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
-return of(node).logArchive(node, namespace, workload, query);
-}
+    public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query)
+            throws IOException {
+        return of(node).logArchive(node, namespace, workload, query);
+    }
 
-@Override
+    @Override
     public Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
         return of(node).exec(node, target, command, wanted);
     }

@@ -57,15 +57,16 @@ public final class LocalNodes implements NodeStreams {
     }
 
     @Override
-public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
-try {
-return agent(node).logs().openArchive(namespace, workload, query);
-} catch (PodLogs.Unavailable e) {
-throw new NoSuchLogException(String.valueOf(e.getMessage()));
-}
-}
+    public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query)
+            throws IOException {
+        try {
+            return agent(node).logs().openArchive(namespace, workload, query);
+        } catch (PodLogs.Unavailable e) {
+            throw new NoSuchLogException(String.valueOf(e.getMessage()));
+        }
+    }
 
-@Override
+    @Override
     public Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
         try {
             return new LocalSession(agent(node).streams().exec(target.namespace(), target.pod(), target.container(),

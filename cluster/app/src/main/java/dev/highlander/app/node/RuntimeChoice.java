@@ -13,10 +13,10 @@ import java.util.Optional;
  * @param logs the limits for the logs of host programs; its type is no API
  */
 public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs) {
-/** With the default limits for logs. */
-public RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
-this(kind, podRange, LogRetention.DEFAULT);
-}
+    /** With the default limits for logs. */
+    public RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
+        this(kind, podRange, LogRetention.DEFAULT);
+    }
 
     /** Returns a choice without a pod CIDR. */
     public static RuntimeChoice of(RuntimeKind kind) {

@@ -67,7 +67,7 @@ public final class Runtimes {
             end(before.get());
         }
         ContainerRuntime runtime = start(kind, wanted.podRange());
- runtime.logArchive().ifPresent(archive -> archive.start(wanted.logs()));
+        runtime.logArchive().ifPresent(archive -> archive.start(wanted.logs()));
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(RUNTIME_FILE), name(kind) + "\n", StandardCharsets.US_ASCII);
         return runtime;

@@ -21,9 +21,11 @@ final class LogRetentionOptions {
         if (days < 1 || days > MAX_DAYS) {
             throw new UserError("--log-days " + days + ": expected 1 to " + MAX_DAYS);
         }
-        LogRetention retention = new LogRetention(Duration.ofDays(days), StorageQuotaOption.parseSize("--log-size", size));
+        LogRetention retention = new LogRetention(Duration.ofDays(days),
+                StorageQuotaOption.parseSize("--log-size", size));
         if (separateNodes && !retention.equals(LogRetention.DEFAULT)) {
-            throw new UserError("the nodes of --nodes have the default limits for logs; leave out --log-days and --log-size");
+            throw new UserError(
+                    "the nodes of --nodes have the default limits for logs; leave out --log-days and --log-size");
         }
         return new RuntimeChoice(runtime.kind(), runtime.podRange(), retention);
     }

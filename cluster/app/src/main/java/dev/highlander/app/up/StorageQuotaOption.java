@@ -27,11 +27,11 @@ final class StorageQuotaOption {
             return Math.max(8 * SMALLEST, (Runtime.getRuntime().maxMemory() - BASE) / 3);
         }
         return parseSize(NAME, quota);
-}
+    }
 
-/** An option's value in bytes. */
-static long parseSize(String option, String value) {
-String expected = option + " " + value + ": expected a size of at least 1Mi, such as 500Mi or 2Gi";
+    /** An option's value in bytes. */
+    static long parseSize(String option, String value) {
+        String expected = option + " " + value + ": expected a size of at least 1Mi, such as 500Mi or 2Gi";
         try {
             long bytes = Quantity.parse(value).value();
             if (bytes < SMALLEST) {

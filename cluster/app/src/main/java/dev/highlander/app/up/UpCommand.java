@@ -112,8 +112,8 @@ public final class UpCommand implements Callable<Integer> {
     @Mixin
     StorageQuotaOption quota = new StorageQuotaOption();
 
-@Mixin
-LogRetentionOptions logs = new LogRetentionOptions();
+    @Mixin
+    LogRetentionOptions logs = new LogRetentionOptions();
 
     @Mixin
     ServiceRangeOption serviceRange = new ServiceRangeOption();
@@ -220,7 +220,8 @@ LogRetentionOptions logs = new LogRetentionOptions();
                     LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
-                                    sharedStore.replaceKeys, endpoint, noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
+                                    sharedStore.replaceKeys, endpoint,
+                                    noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
                             group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);

@@ -3,13 +3,11 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.Main;
+import dev.highlander.app.up.RunningWorld.Printed;
 import dev.highlander.testsupport.attempts.AttemptTable;
 import dev.highlander.testsupport.attempts.AttemptTable.Ending;
 import dev.highlander.testsupport.attempts.AttemptTable.Kind;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -68,8 +66,6 @@ class AttemptsTest {
     private ScrapedSeries series;
     private AttemptTable table;
 
-    private record Printed(int code, String out, String err) {}
-
     @BeforeAll
     void start(@TempDir Path directory) throws IOException, InterruptedException {
         folder = directory;
@@ -108,35 +104,37 @@ class AttemptsTest {
     @Test
     @Order(2)
     void runWaitsForTheResultAndTheHistoryOutlivesTheJobs() throws IOException {
-        Printed failed = cli("run", "backup", "--wait");
-        assertThat(failed.code).isOne();
-        assertThat(failed.out).containsOnlyOnce("No such file").doesNotContain("pruned");
-        assertThat(failed.err).endsWith("Failed: main exited with code 1\n");
+        Printed failed = world.cli("run", "backup", "--wait");
+        assertThat(failed.code()).isOne();
+        assertThat(failed.out()).containsOnlyOnce("No such file").doesNotContain("pruned");
+        assertThat(failed.err()).endsWith("Failed: main exited with code 1\n");
         await().atMost(ChildUp.TIMEOUT)
-                .until(() -> cli("workloads", "backup").out.contains("main exited with code 1"));
+                .until(() -> world.cli("workloads", "backup").out().contains("main exited with code 1"));
 
         Files.writeString(folder.resolve("dump"), "rows\n");
-        assertThat(cli("run", "forgotten", "--set", "NOTE=a").err).contains("has no parameters");
-        Printed succeeded = cli("run", "backup", "--wait", "--set", "NOTE= a=$(HOME) $$ &");
-        assertThat(succeeded.code).isZero();
-        assertThat(succeeded.out).isEqualTo("rows\npacked\npruned a=$(HOME) $$ &\n");
+        assertThat(world.cli("run", "forgotten", "--set", "NOTE=a").err()).contains("has no parameters");
+        Printed succeeded = world.cli("run", "backup", "--wait", "--set", "NOTE= a=$(HOME) $$ &");
+        assertThat(succeeded.code()).isZero();
+        assertThat(succeeded.out()).isEqualTo("rows\npacked\npruned a=$(HOME) $$ &\n");
 
         await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "backup").list().getItems().isEmpty());
-        assertThat(cli("runs", "backup").out).containsSubsequence("ATTEMPTS", "Succeeded", "NOTE= a=$(HOME) $$ &",
+        assertThat(world.cli("runs", "backup").out()).containsSubsequence("ATTEMPTS", "Succeeded",
+                "NOTE= a=$(HOME) $$ &",
                 "Failed",
                 "main exited with code 1");
-        assertThat(cli("logs", "backup").out).isEqualTo(succeeded.out);
+        assertThat(world.cli("logs", "backup").out()).isEqualTo(succeeded.out());
         assertThat(
-                cli("logs", "backup", "--run", cli("runs", "backup", "-o", "name").out.lines().toList().getLast()).out)
-                .isEqualTo(failed.out);
-        assertThat(cli("logs", "backup", "--run", "other").err).contains("has no run other");
-        assertThat(cli("stop", "backup").err).contains("has no active run");
-        assertThat(cli("runs").out).startsWith("JOB").contains("default/backup", "Succeeded", "Failed");
-        assertThat(cli("runs", "backup", "--since", "7d", "--result", "failed").out).contains("Failed")
+                world.cli("logs", "backup", "--run",
+                        world.cli("runs", "backup", "-o", "name").out().lines().toList().getLast()).out())
+                .isEqualTo(failed.out());
+        assertThat(world.cli("logs", "backup", "--run", "other").err()).contains("has no run other");
+        assertThat(world.cli("stop", "backup").err()).contains("has no active run");
+        assertThat(world.cli("runs").out()).startsWith("JOB").contains("default/backup", "Succeeded", "Failed");
+        assertThat(world.cli("runs", "backup", "--since", "7d", "--result", "failed").out()).contains("Failed")
                 .doesNotContain("Succeeded");
-        assertThat(cli("runs", "--until", "2020-01-01 06:00").err).contains("no such runs");
-        assertThat(cli("runs", "loop-service").err).contains("only declared cron jobs");
+        assertThat(world.cli("runs", "--until", "2020-01-01 06:00").err()).contains("no such runs");
+        assertThat(world.cli("runs", "loop-service").err()).contains("only declared cron jobs");
         assertThat(page("/metrics")).contains("cronjob_last_success_timestamp_seconds{name=\"backup\"",
                 "cronjob_next_run_timestamp_seconds{name=\"backup\"",
                 "cronjob_runs_total{name=\"backup\",namespace=\"default\",result=\"Failed\"} 1.0",
@@ -168,16 +166,6 @@ class AttemptsTest {
                 .map(kind -> DynamicContainer.dynamicContainer(kind.name(), table.rows(kind, guarded, endings)));
     }
 
-    private Printed cli(String... arguments) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
-        int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
-                .execute(Stream
-                        .concat(Stream.of(arguments), Stream.of("--port", Integer.toString(world.console().getPort())))
-                        .toArray(String[]::new));
-        return new Printed(code, out.toString(), err.toString());
-    }
-
     private String page(String path) {
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.sendAsync(HttpRequest.newBuilder(world.console().resolve(path)).build(),
@@ -207,7 +195,7 @@ class AttemptsTest {
 
         @Override
         protected void highlander(String command, String workload) {
-            assertThat(cli(command, workload)).matches(printed -> printed.code == 0);
+            assertThat(world.cli(command, workload)).matches(printed -> printed.code() == 0);
         }
 
         @Override

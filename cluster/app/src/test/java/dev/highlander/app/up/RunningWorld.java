@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.highlander.app.Configuration;
+import dev.highlander.app.Main;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.resources.config.LoadedConfig;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Runs {@code highlander up --ephemeral} in this JVM on free ports, which are parsed from its output. */
 public final class RunningWorld implements AutoCloseable {
@@ -72,6 +74,19 @@ public final class RunningWorld implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The result of a command. */
+    record Printed(int code, String out, String err) {}
+
+    /** Runs a command of the CLI against the console. */
+    Printed cli(String... arguments) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
+                .execute(Stream.concat(Stream.of(arguments), Stream.of("--port", Integer.toString(console().getPort())))
+                        .toArray(String[]::new));
+        return new Printed(code, out.toString(), err.toString());
     }
 
     /** A client of the kubeconfig that was written. */

@@ -49,9 +49,12 @@ final class AgentLogs implements PodLogs {
     }
 
     @Override
-    public InputStream openArchive(String namespace, String workload, Map<String, String> query) throws Unavailable, IOException {
+    public InputStream openArchive(String namespace, String workload, Map<String, String> query)
+            throws Unavailable, IOException {
         LogArchive archive = runtime.logArchive().orElse(null);
-        return archive == null ? InputStream.nullInputStream() : new LogArchiveReader(archive, query).open(namespace, workload);
+        return archive == null
+                ? InputStream.nullInputStream()
+                : new LogArchiveReader(archive, query).open(namespace, workload);
     }
 
     private static Attempt attempt(Pod pod, String container, Optional<ContainerHistory> history, LogOptions options)

@@ -86,7 +86,8 @@ final class ContainerStarter {
             if (hooked) {
                 work.postStart.put(start.attempt(), Optional.empty());
             }
-            runtime.start(launch, runtime.logArchive().flatMap(archive -> archive.folderFor(pod, container, start.attempt())));
+            runtime.start(launch,
+                    runtime.logArchive().flatMap(archive -> archive.folderFor(pod, container, start.attempt())));
             work.obstacles.remove(container.getName());
             work.limits.put(container.getName(), launch.limits());
             reports.tell(pod, container, "Created", "Created container: " + container.getName());

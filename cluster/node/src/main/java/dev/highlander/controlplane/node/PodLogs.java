@@ -19,7 +19,8 @@ public interface PodLogs {
             throws Unavailable, IOException;
 
     /** Lists or reads the archived logs of the host program {@code KIND:NAME}; empty on a node without an archive. The query is no API. */
-    default InputStream openArchive(String namespace, String workload, Map<String, String> query) throws Unavailable, IOException {
+    default InputStream openArchive(String namespace, String workload, Map<String, String> query)
+            throws Unavailable, IOException {
         return InputStream.nullInputStream();
     }
 

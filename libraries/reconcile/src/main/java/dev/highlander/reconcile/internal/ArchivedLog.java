@@ -17,7 +17,8 @@ public record ArchivedLog(Instant startedAt, String run, String pod, String podU
     public static final String RUN_ANNOTATION = "highlander.plexobject.io/run";
     /** A node sends this after a log, so that a reader can tell the end from a lost connection. */
     public static final byte END = 0;
-    private static final Pattern FOLDER = Pattern.compile("([0-9]{13})_([-a-z0-9.]{0,63})_([-a-z0-9.]{1,120})_([-a-z0-9]{1,36})_([0-9]{1,9})");
+    private static final Pattern FOLDER = Pattern
+            .compile("([0-9]{13})_([-a-z0-9.]{0,63})_([-a-z0-9.]{1,120})_([-a-z0-9]{1,36})_([0-9]{1,9})");
 
     /** Empty for any other name, and so for one with a slash. */
     public static Optional<ArchivedLog> parse(String folder) {
@@ -25,7 +26,8 @@ public record ArchivedLog(Instant startedAt, String run, String pod, String podU
         if (!parts.matches()) {
             return Optional.empty();
         }
-        return Optional.of(new ArchivedLog(Instant.ofEpochMilli(Long.parseLong(parts.group(1))), parts.group(2), parts.group(3), parts.group(4),
+        return Optional.of(new ArchivedLog(Instant.ofEpochMilli(Long.parseLong(parts.group(1))), parts.group(2),
+                parts.group(3), parts.group(4),
                 Integer.parseInt(parts.group(5))));
     }
 

@@ -26,14 +26,14 @@ import java.util.stream.IntStream;
 final class LogTail {
     private static final Pattern COLOUR_OR_RETURN = Pattern.compile("\\e\\[[0-9;:]*[mK]|\\r");
     private static final int LONGEST_LINE = 1 << 20;
- private static final int REMEMBERED_CHARACTERS = 1 << 20;
+    private static final int REMEMBERED_CHARACTERS = 1 << 20;
 
     private final PrintWriter out;
     private final boolean timestamps;
     private Instant second = Instant.EPOCH;
     /** The lines of that second that were printed, and how often. */
     private final Map<String, Integer> printed = new HashMap<>();
- private long remembered;
+    private long remembered;
 
     LogTail(PrintWriter out, boolean timestamps) {
         this.out = out;
@@ -60,27 +60,27 @@ final class LogTail {
             Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
             Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
             String stamp = line.substring(0, space + 1);
- if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
+            if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
                 return;
             }
             if (time.isAfter(second)) {
                 second = time;
                 printed.clear();
- remembered = 0;
+                remembered = 0;
             }
             // One second can have hundreds of megabytes. The further lines are only counted, by their exact time.
- remembered += line.length();
- printed.merge(remembered > REMEMBERED_CHARACTERS ? stamp : line, 1, Integer::sum);
+            remembered += line.length();
+            printed.merge(remembered > REMEMBERED_CHARACTERS ? stamp : line, 1, Integer::sum);
             out.println(withColours(timestamps || exact.isEmpty() ? line : line.substring(space + 1)));
         });
         out.flush();
     }
 
     private static boolean takeOne(Map<String, Integer> counts, String key) {
- return counts.containsKey(key) && counts.merge(key, -1, Integer::sum) >= 0;
-}
+        return counts.containsKey(key) && counts.merge(key, -1, Integer::sum) >= 0;
+    }
 
-/** Keeps colours and progress bars, and escapes whatever else could steer a terminal. */
+    /** Keeps colours and progress bars, and escapes whatever else could steer a terminal. */
     private static String withColours(String text) {
         String[] parts = COLOUR_OR_RETURN.splitWithDelimiters(text, -1);
         return IntStream.range(0, parts.length).mapToObj(i -> i % 2 == 0 ? Printable.text(parts[i]) : parts[i])

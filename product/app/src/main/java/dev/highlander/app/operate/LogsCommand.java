@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
         "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
         "  highlander logs backup --run backup-29979480 --attempt 1",
- "  highlander logs backup --since 8d --until 7d",
+        "  highlander logs backup --since 8d --until 7d",
         "  highlander logs --previous now-and-then     the previous container's log", "",
         "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
 public final class LogsCommand extends ConsoleCommand {
@@ -185,7 +185,9 @@ public final class LogsCommand extends ConsoleCommand {
             query.put("allAttempts", "true");
             // A duration counts by the server's clock.
             long seconds = Spans.parse(since).orElse(Duration.ZERO).toSeconds();
-            query.putAll(seconds > 0 ? Map.of("sinceSeconds", Long.toString(seconds)) : Map.of("sinceTime", start.toString()));
+            query.putAll(seconds > 0
+                    ? Map.of("sinceSeconds", Long.toString(seconds))
+                    : Map.of("sinceTime", start.toString()));
         }
         if (until != null) {
             Instant end = RunFilterOptions.time("--until", until, now);

@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -7,7 +8,9 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -35,5 +38,18 @@ class LogTailTest {
     private void read(String... lines) throws IOException {
         String log = Stream.of(lines).map(line -> "2027-03-01T12:00:0" + line + "\n").collect(Collectors.joining());
         tail.printNew(new ByteArrayInputStream(log.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void aBurstThatIsTooLargeToRememberIsPrintedOnce() throws Exception {
+        StringWriter printed = new StringWriter();
+        LogTail burst = new LogTail(new PrintWriter(printed), false);
+        for (int lines : List.of(60_000, 70_000, 70_000)) {
+            burst.printNew(new ByteArrayInputStream(
+                    IntStream.range(0, lines).mapToObj(i -> "2027-03-01T12:00:00.1Z " + i + "\n")
+                            .collect(Collectors.joining()).getBytes(UTF_8)));
+        }
+        assertThat(printed.toString().lines().map(Integer::valueOf).toList())
+                .isEqualTo(IntStream.range(0, 70_000).boxed().toList());
     }
 }

@@ -52,7 +52,7 @@ public final class WorkloadRoutes {
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
     private static final Pattern ARCHIVE = Pattern.compile("/api/archived-logs/" + NAME);
- private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
+    private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
 
@@ -80,10 +80,10 @@ public final class WorkloadRoutes {
     }
 
     public static boolean isArchive(String path) {
- return ARCHIVE.matcher(path).matches();
-}
+        return ARCHIVE.matcher(path).matches();
+    }
 
-public static boolean isRuns(String path) {
+    public static boolean isRuns(String path) {
         return path.equals(RunSearch.PATH) || RUNS.matcher(path).matches();
     }
 
@@ -131,7 +131,8 @@ public static boolean isRuns(String path) {
     }
 
     public BufferedResponse archive(String path, QueryParameters query) {
-        return show(ARCHIVE, path, query, workload -> BufferedResponse.success(control.archivedLogs(workload.fullName(), query.text("run"), query.time("until"))));
+        return show(ARCHIVE, path, query, workload -> BufferedResponse
+                .success(control.archivedLogs(workload.fullName(), query.text("run"), query.time("until"))));
     }
 
     public BufferedResponse runs(String path, QueryParameters query) {
@@ -304,16 +305,17 @@ public static boolean isRuns(String path) {
     WorkloadControl.Log openLog(String path, QueryParameters query) {
         WorkloadControl.Name workload = find(LOG, path, query);
         if (query.has("id")) {
-            String server = query.text("server").orElseThrow(() -> new InvalidRequest(400, "server: expected the name of the log's server"));
+            String server = query.text("server")
+                    .orElseThrow(() -> new InvalidRequest(400, "server: expected the name of the log's server"));
             return control.archivedLog(workload, server, query.raw("id"), query.number("page"));
         }
         WorkloadControl.LogPart part = query.logPart();
         Optional<String> run = query.text("run");
         Optional<Integer> attempt = query.number("attempt");
         if (run.isEmpty() && attempt.isEmpty()) {
- return control.log(workload, part);
-}
-if (part.previous() || part.pod().isPresent()) {
+            return control.log(workload, part);
+        }
+        if (part.previous() || part.pod().isPresent()) {
             throw new InvalidRequest(400, "choose a log either by run and attempt, or by pod and previous");
         }
         return control.runLog(workload, run.orElse(""), attempt, part);

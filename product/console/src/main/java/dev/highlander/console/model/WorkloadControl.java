@@ -192,9 +192,11 @@ public interface WorkloadControl {
      * @param allAttempts whether a host program's earlier attempts count too
      */
     record LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until, boolean allAttempts) {
+            Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until,
+            boolean allAttempts) {
         /** Of one attempt, up to its end. */
-        public LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail, Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
+        public LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
+                Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
             this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
         }
     }

@@ -15,6 +15,9 @@ let reading = false;
 export const runTone = ({ result }) => TONES[result] ?? '';
 export const runParameters = (run) => Object.entries(run.parameters ?? {})
   .map(([name, value]) => h('span', { class: 'note parameter' }, `${name}=${value}`));
+/** The column of the server of each run's last attempt; none for runs of containers. */
+export const serverColumn = (runs) => (runs.some(serverOf) ? [{ title: 'Server', cell: (run) => serverOf(run) ?? '–' }] : []);
+const serverOf = (run) => run.attempts?.at(-1)?.server;
 export const runBadge = (run) => badge(runTone(run), run.result);
 export const isActive = ({ result }) => result === 'Running' || result === 'Waiting';
 /** Milliseconds; NaN unless both ends are known. The end has whole seconds, so it can precede the start of a quick run. */

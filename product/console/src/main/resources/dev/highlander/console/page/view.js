@@ -123,7 +123,10 @@ export function podState(status) {
 
 /** Events, which scroll by keyboard too; or a note if there are none. */
 export function eventList(events, now, empty, label = 'Events') {
-  return events.length ? h('ol', { class: 'log', tabindex: 0, 'aria-label': label }, events.map((event) => eventItem(event, now))) : h('p', { class: 'empty' }, empty);
+  if (events.length === 0) return h('p', { class: 'empty' }, empty);
+  const list = h('ol', { class: 'log', tabindex: 0, 'aria-label': label }, events.map((event) => eventItem(event, now)));
+  // They repeat the runs and their causes, in the terms of Kubernetes.
+  return layout.hostOnly ? h('details', {}, h('summary', { class: 'empty' }, 'Show the recent events'), list) : list;
 }
 
 export function eventItem(e, now) {

@@ -44,7 +44,8 @@ public final class Endpoints {
         WatchEndpoint watches = new WatchEndpoint(verbs, new WatchFrames(options.clock()), options.time(),
                 options.random());
         Subresources subresources = new Subresources(new ScaleEndpoint(verbs),
-                new PodEndpoint(verbs, new PodLogs(options.nodes()), new LogArchiveEndpoint(cluster, options.nodes()), options.clock()),
+                new PodEndpoint(verbs, new PodLogs(options.nodes()), new LogArchiveEndpoint(cluster, options.nodes()),
+                        options.clock()),
                 new PodStreamEndpoint(verbs, options.nodes()), new PodPartEndpoint(verbs, objects, results),
                 new ProxyEndpoint(verbs, options.random()),
                 new FinalizeEndpoint(verbs, results),

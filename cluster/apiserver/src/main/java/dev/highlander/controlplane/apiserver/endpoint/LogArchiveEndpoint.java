@@ -47,7 +47,8 @@ record LogArchiveEndpoint(ClusterReader cluster, NodeStreams nodes) {
         StringBuilder lines = new StringBuilder();
         for (ObjectNode node : cluster.list("nodes", "")) {
             for (JsonNode condition : node.at("/status/conditions")) {
-                if (condition.path("type").asText().equals("Ready") && node.at("/metadata/labels").has("highlander.plexobject.io/host-programs")) {
+                if (condition.path("type").asText().equals("Ready")
+                        && node.at("/metadata/labels").has("highlander.plexobject.io/host-programs")) {
                     lines.append(node.at("/metadata/name").asText() + " " + condition.path("status").asText() + "\n");
                 }
             }

@@ -30,14 +30,14 @@ import java.util.Map;
 final class PodEndpoint {
     private final ObjectVerbs verbs;
     private final PodLogs logs;
- private final LogArchiveEndpoint archive;
+    private final LogArchiveEndpoint archive;
     private final InstantSource clock;
     private final Evictions evictions;
 
     PodEndpoint(ObjectVerbs verbs, PodLogs logs, LogArchiveEndpoint archive, InstantSource clock) {
         this.verbs = verbs;
         this.logs = logs;
- this.archive = archive;
+        this.archive = archive;
         this.clock = clock;
         this.evictions = new Evictions(verbs, clock);
     }
@@ -45,7 +45,9 @@ final class PodEndpoint {
     /** Streams a container's log to the client. */
     void log(RequestInfo.Resource request, Exchange exchange, ResponseWriter response) throws IOException {
         Kind pods = request.kind();
-        ObjectNode pod = LogArchiveEndpoint.serves(request) ? null : ObjectCodec.decode(verbs.get(pods, request.namespace(), request.name()), pods);
+        ObjectNode pod = LogArchiveEndpoint.serves(request)
+                ? null
+                : ObjectCodec.decode(verbs.get(pods, request.namespace(), request.name()), pods);
         // Drain the request body, or a client disconnect goes unnoticed.
         RequestBodies.read(exchange);
         if (exchange.method().equals("HEAD")) {

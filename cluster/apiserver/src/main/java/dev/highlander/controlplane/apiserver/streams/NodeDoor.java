@@ -117,10 +117,10 @@ public final class NodeDoor implements Handler {
         LogRequest request = PodLogs.request(target.namespace(), target.pod(), target.container(), query);
         exchange.body(0);
         sendLog(streams.log(node, request), request.follow(), exchange);
-}
+    }
 
-private static void sendLog(InputStream log, boolean follow, Exchange exchange) throws IOException {
-try (log;
+    private static void sendLog(InputStream log, boolean follow, Exchange exchange) throws IOException {
+        try (log;
                 Exchange.Stream answer = exchange.stream(200, Map.of("Content-Type", "text/plain"))) {
             PodLogs.copy(log, follow, exchange, answer);
         }

@@ -26,10 +26,11 @@ public interface NodeStreams {
      */
     InputStream log(String node, LogRequest request) throws IOException;
 
-/** Lists or reads the archived logs of the host program {@code KIND:NAME}; empty on a node without an archive. Only the node interprets the query. */
-default InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
-return InputStream.nullInputStream();
-}
+    /** Lists or reads the archived logs of the host program {@code KIND:NAME}; empty on a node without an archive. Only the node interprets the query. */
+    default InputStream logArchive(String node, String namespace, String workload, Map<String, String> query)
+            throws IOException {
+        return InputStream.nullInputStream();
+    }
 
     /**
      * Runs a command in a running container.

@@ -84,9 +84,12 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
     }
 
     @Override
-    public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query) throws IOException {
-String parameters = query.entrySet().stream().map(each -> encode(each.getKey()) + "=" + encode(each.getValue())).collect(Collectors.joining("&", "?", ""));
-        HttpResponse<InputStream> answer = ask(HttpRequest.newBuilder(door(node, "/logArchive/", List.of(namespace, workload), parameters)).build());
+    public InputStream logArchive(String node, String namespace, String workload, Map<String, String> query)
+            throws IOException {
+        String parameters = query.entrySet().stream().map(each -> encode(each.getKey()) + "=" + encode(each.getValue()))
+                .collect(Collectors.joining("&", "?", ""));
+        HttpResponse<InputStream> answer = ask(
+                HttpRequest.newBuilder(door(node, "/logArchive/", List.of(namespace, workload), parameters)).build());
         if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
             answer.body().close();
             return InputStream.nullInputStream(); // a node of 0.7.0

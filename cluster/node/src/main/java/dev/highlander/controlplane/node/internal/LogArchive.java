@@ -66,12 +66,15 @@ public final class LogArchive implements AutoCloseable {
         }
         ObjectMeta metadata = pod.getMetadata();
         Map<String, String> labels = metadata.getLabels();
-        String run = metadata.getAnnotations().getOrDefault(ArchivedLog.RUN_ANNOTATION, labels.getOrDefault("job-name", ""));
-        String folder = new ArchivedLog(clock.instant(), run, metadata.getName(), attempt.pod().value(), attempt.number()).folder();
+        String run = metadata.getAnnotations().getOrDefault(ArchivedLog.RUN_ANNOTATION,
+                labels.getOrDefault("job-name", ""));
+        String folder = new ArchivedLog(clock.instant(), run, metadata.getName(), attempt.pod().value(),
+                attempt.number()).folder();
         if (ArchivedLog.parse(folder).isEmpty()) {
             return Optional.empty();
         }
-        return workload(metadata.getNamespace(), labels.getOrDefault("highlander.plexobject.io/kind", ""), labels.getOrDefault("app", ""))
+        return workload(metadata.getNamespace(), labels.getOrDefault("highlander.plexobject.io/kind", ""),
+                labels.getOrDefault("app", ""))
                 .map(workload -> workload.resolve(folder));
     }
 
@@ -85,7 +88,8 @@ public final class LogArchive implements AutoCloseable {
 
     /** The names of the attempts' folders in a workload's, oldest first. */
     static List<String> attempts(Path workload) throws IOException {
-        return PodFolders.names(workload).stream().filter(name -> ArchivedLog.parse(name).isPresent()).sorted().toList();
+        return PodFolders.names(workload).stream().filter(name -> ArchivedLog.parse(name).isPresent()).sorted()
+                .toList();
     }
 
     /** Notes that a writer has taken more disk space. */
@@ -108,7 +112,8 @@ public final class LogArchive implements AutoCloseable {
         try {
             while (true) {
                 long shortage = diskShortage();
-                if (room.get() < 0 || shortage > 0 || Duration.between(swept, clock.instant()).abs().compareTo(SWEEP_INTERVAL) >= 0) {
+                if (room.get() < 0 || shortage > 0
+                        || Duration.between(swept, clock.instant()).abs().compareTo(SWEEP_INTERVAL) >= 0) {
                     swept = clock.instant();
                     sweep(retention, shortage);
                 }

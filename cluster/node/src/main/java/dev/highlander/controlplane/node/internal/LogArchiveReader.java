@@ -45,14 +45,17 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
             if (ArchivedLog.parse(attempt).isEmpty()) {
                 throw new IllegalArgumentException("expected a folder from the workload's list of logs");
             }
-            return new SequenceInputStream(read(folder.resolve(attempt)), new ByteArrayInputStream(new byte[]{ArchivedLog.END}));
+            return new SequenceInputStream(read(folder.resolve(attempt)),
+                    new ByteArrayInputStream(new byte[]{ArchivedLog.END}));
         } catch (IllegalArgumentException | DateTimeException e) {
-            throw new PodLogs.Unavailable(HttpURLConnection.HTTP_BAD_REQUEST, "invalid request for a log: " + e.getMessage());
+            throw new PodLogs.Unavailable(HttpURLConnection.HTTP_BAD_REQUEST,
+                    "invalid request for a log: " + e.getMessage());
         }
     }
 
     private InputStream read(Path attempt) throws IOException {
-        LogOptions options = new LogOptions(false, false, "true".equals(query.get("timestamps")), time("since"), number("tail"), OptionalLong.empty());
+        LogOptions options = new LogOptions(false, false, "true".equals(query.get("timestamps")), time("since"),
+                number("tail"), OptionalLong.empty());
         return new LogStream(new Folder(attempt), options, time("until"), number("segment"));
     }
 
@@ -63,10 +66,12 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
         StringBuilder lines = new StringBuilder(LogFiles.modified(workload.resolve(LogSweep.DELETED_UNTIL)) + "\n");
         for (String name : LogArchive.attempts(workload).reversed()) {
             ArchivedLog log = ArchivedLog.parse(name).orElseThrow();
-            if (left > 0 && !log.startedAt().isAfter(until) && matches("run", log.run()) && matches("pod", log.pod()) && matches("attempt", log.attemptId())) {
+            if (left > 0 && !log.startedAt().isAfter(until) && matches("run", log.run()) && matches("pod", log.pod())
+                    && matches("attempt", log.attemptId())) {
                 Path attempt = workload.resolve(name);
                 NavigableSet<Long> segments = LogFiles.numbers(attempt);
-                if (!segments.isEmpty() && !LogFiles.modified(LogFiles.path(attempt, segments.last())).isBefore(since)) {
+                if (!segments.isEmpty()
+                        && !LogFiles.modified(LogFiles.path(attempt, segments.last())).isBefore(since)) {
                     lines.append(name + " " + segments.first() + " " + segments.last() + "\n");
                     left--;
                 }

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 /** The rotated files of one log, numbered in order of creation. */
 public final class LogFiles {
     /** The unit in which usual file systems allocate space, also for a folder. */
- public static final long DISK_BLOCK = 4096;
- private static final String ENDING = ".log";
+    public static final long DISK_BLOCK = 4096;
+    private static final String ENDING = ".log";
     private static final int BLOCK = 64 * 1024;
 
     private LogFiles() {}
@@ -57,7 +57,7 @@ public final class LogFiles {
                 numbers.add(Long.parseLong(name.substring(0, name.length() - ENDING.length())));
             }
         } catch (NoSuchFileException | NotDirectoryException _) {
- return numbers; // nothing was written yet
+            return numbers; // nothing was written yet
         }
         return numbers;
     }

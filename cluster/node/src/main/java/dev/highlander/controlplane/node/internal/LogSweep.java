@@ -57,14 +57,16 @@ record LogSweep(Path root, Supplier<Set<Path>> running) {
             return List.of();
         }
         // The root may be a link to another disk.
-        try (Stream<Path> found = Files.find(root, 3, (path, file) -> file.isDirectory() && root.relativize(path).getNameCount() == 3,
+        try (Stream<Path> found = Files.find(root, 3,
+                (path, file) -> file.isDirectory() && root.relativize(path).getNameCount() == 3,
                 FileVisitOption.FOLLOW_LINKS)) {
             return found.toList();
         }
     }
 
     private static void shrink(List<Workload> workloads, long target, boolean keepNewest) throws IOException {
-        Queue<Workload> largestFirst = new PriorityQueue<>(Comparator.comparingLong((Workload workload) -> workload.bytes).reversed());
+        Queue<Workload> largestFirst = new PriorityQueue<>(
+                Comparator.comparingLong((Workload workload) -> workload.bytes).reversed());
         largestFirst.addAll(workloads);
         long excess = size(workloads) - target;
         while (excess > 0 && !largestFirst.isEmpty()) {

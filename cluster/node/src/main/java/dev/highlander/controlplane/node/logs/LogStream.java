@@ -30,13 +30,14 @@ public final class LogStream extends InputStream {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int BLOCK = 64 * 1024;
     private static final byte[] NEWLINE = {'\n'};
- private static final byte[] CUT = "highlander: ... output is missing here: it exceeded the limits for logs, or could not be stored ...\n".getBytes(UTF_8);
+    private static final byte[] CUT = "highlander: ... output is missing here: it exceeded the limits for logs, or could not be stored ...\n"
+            .getBytes(UTF_8);
 
     private final LogSource source;
     private final LogOptions options;
     private final byte @Nullable [] since;
- private final byte @Nullable [] until;
- private final long lastFile;
+    private final byte @Nullable [] until;
+    private final long lastFile;
     private volatile boolean closed;
 
     /** Guards all below; held while reading. */
@@ -52,10 +53,10 @@ public final class LogStream extends InputStream {
     private long bytesLeft;
     private boolean lineBegins = true;
     private boolean ended;
- /** The last file that was opened; -1 before the first. */
- private long opened = -1;
- /** Whether files are missing before the next entry. */
- private boolean cut;
+    /** The last file that was opened; -1 before the first. */
+    private long opened = -1;
+    /** Whether files are missing before the next entry. */
+    private boolean cut;
 
     /** Opens a log. The caller handles {@link LogOptions#previous()} by choosing the source. */
     public LogStream(LogSource source, LogOptions options) throws IOException {
@@ -63,7 +64,8 @@ public final class LogStream extends InputStream {
     }
 
     /** The same, but only with the lines before {@code until}, and only with those of the file {@code segment}. */
-    public LogStream(LogSource source, LogOptions options, Optional<Instant> until, OptionalLong segment) throws IOException {
+    public LogStream(LogSource source, LogOptions options, Optional<Instant> until, OptionalLong segment)
+            throws IOException {
         this.until = until.map(LogEntry::time).orElse(null);
         this.file = segment.orElse(0);
         this.lastFile = segment.orElse(Long.MAX_VALUE);
@@ -154,7 +156,7 @@ public final class LogStream extends InputStream {
             }
             // Check for completion before reading, so that the final output is not missed.
             boolean complete = source.complete();
- boolean hadOutput = source.hasArchivedOutput();
+            boolean hadOutput = source.hasArchivedOutput();
             if (!advance()) {
                 if (complete || !options.follow()) {
                     ended = true;
@@ -210,7 +212,8 @@ public final class LogStream extends InputStream {
             }
             try {
                 channel = FileChannel.open(LogFiles.path(source.directory(), file), StandardOpenOption.READ);
-                boolean follows = opened == file - 1 || (opened < 0 && Files.exists(LogFiles.path(source.directory(), file - 1)));
+                boolean follows = opened == file - 1
+                        || (opened < 0 && Files.exists(LogFiles.path(source.directory(), file - 1)));
                 cut |= offset == 0 && !follows && source.hasArchivedOutput();
                 opened = file;
             } catch (NoSuchFileException _) {

@@ -43,16 +43,16 @@ public final class LogWriter implements AutoCloseable {
     public static final int FILES = 5;
 
     private static final String CURSOR = "cursor";
- private static final long ARCHIVED_FILE_SIZE = 1L << 20;
- private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
+    private static final long ARCHIVED_FILE_SIZE = 1L << 20;
+    private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
     private final Path directory;
     private final long fileSize;
- private final Path cursorDirectory;
- /** Told of the disk space that the log takes; null outside the archive. */
- private final @Nullable LongConsumer archive;
- private Instant lastWritten;
- private boolean dropping;
+    private final Path cursorDirectory;
+    /** Told of the disk space that the log takes; null outside the archive. */
+    private final @Nullable LongConsumer archive;
+    private Instant lastWritten;
+    private boolean dropping;
     private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
     private @Nullable FileChannel channel;
     private Cursor cursor;
@@ -81,7 +81,8 @@ public final class LogWriter implements AutoCloseable {
         this(directory, fileSize, directory, null);
     }
 
-    private LogWriter(Path directory, long fileSize, Path cursorDirectory, @Nullable LongConsumer archive) throws IOException {
+    private LogWriter(Path directory, long fileSize, Path cursorDirectory, @Nullable LongConsumer archive)
+            throws IOException {
         this.cursorDirectory = cursorDirectory;
         this.archive = archive;
         this.directory = directory;
@@ -92,8 +93,8 @@ public final class LogWriter implements AutoCloseable {
         }
         Path newest = LogFiles.path(directory, cursor.file());
         this.lastWritten = Instant.MAX;
-if (Files.exists(newest)) {
- this.lastWritten = LogFiles.modified(newest);
+        if (Files.exists(newest)) {
+            this.lastWritten = LogFiles.modified(newest);
             try (FileChannel file = FileChannel.open(newest, StandardOpenOption.WRITE)) {
                 file.truncate(cursor.length());
             }
@@ -175,7 +176,8 @@ if (Files.exists(newest)) {
             close();
             long next = at.file();
             if (!dropping) {
-                log.warn("output is dropped until its log can be written folder={} error=\"{}\"", directory, e.toString());
+                log.warn("output is dropped until its log can be written folder={} error=\"{}\"", directory,
+                        e.toString());
                 dropping = true;
                 next += 2;
             }
@@ -211,9 +213,10 @@ if (Files.exists(newest)) {
     private FileChannel open(long file) throws IOException {
         FileChannel open = channel;
         if (open == null) {
- if (archive != null) {
- Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-}
+            if (archive != null) {
+                Files.createDirectories(directory,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            }
             open = FileChannel.open(LogFiles.path(directory, file), StandardOpenOption.CREATE,
                     StandardOpenOption.WRITE);
             channel = open;
@@ -223,7 +226,8 @@ if (Files.exists(newest)) {
 
     private Cursor readCursor() throws IOException {
         try {
-            String[] words = Files.readString(cursorDirectory.resolve(CURSOR), StandardCharsets.US_ASCII).strip().split(" ",
+            String[] words = Files.readString(cursorDirectory.resolve(CURSOR), StandardCharsets.US_ASCII).strip().split(
+                    " ",
                     -1);
             return new Cursor(Long.parseLong(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2]),
                     Long.parseLong(words[3]));

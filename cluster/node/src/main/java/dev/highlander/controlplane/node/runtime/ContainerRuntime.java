@@ -119,7 +119,8 @@ public interface ContainerRuntime extends AutoCloseable {
     void start(Launch launch) throws StartRefused, IOException, InterruptedException;
 
     /** The same, with the log in a folder of the {@link #logArchive}. */
-    default void start(Launch launch, Optional<Path> archiveFolder) throws StartRefused, IOException, InterruptedException {
+    default void start(Launch launch, Optional<Path> archiveFolder)
+            throws StartRefused, IOException, InterruptedException {
         start(launch);
     }
 

@@ -46,7 +46,8 @@ class LogArchiveTest {
 
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root))).isEqualTo("rwx------");
         assertThat(read(log, Map.of()).lines()).hasSize(8).startsWith("day 0");
-        assertThat(read(log, Map.of("since", day(3).toString(), "until", day(5).toString()))).isEqualTo("day 3\nday 4\n");
+        assertThat(read(log, Map.of("since", day(3).toString(), "until", day(5).toString())))
+                .isEqualTo("day 3\nday 4\n");
         assertThat(read(log, Map.of("segment", "6"))).isEqualTo("day 6\n");
         assertThat(read(log, Map.of("tail", "1"))).isEqualTo("day 7\n");
     }
@@ -62,7 +63,8 @@ class LogArchiveTest {
         assertThat(read(small, Map.of())).isEqualTo("day 0\nday 1\n");
         assertThat(read(large, Map.of())).startsWith(CUT).endsWith("...\nday 16\nday 17\nday 18\n");
         assertThat(read(large, Map.of("since", day(17).toString()))).isEqualTo("day 17\nday 18\n");
-        assertThat(request("default", "cronjob:large", Map.of()).lines()).containsExactly(day(15).toString(), large.getFileName() + " 6 8");
+        assertThat(request("default", "cronjob:large", Map.of()).lines()).containsExactly(day(15).toString(),
+                large.getFileName() + " 6 8");
     }
 
     @Test
@@ -104,8 +106,9 @@ class LogArchiveTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"..,cronjob:a,", "default,..:a,", "default,cronjob:../b,", "default,cronjob:/b,", "default,cronjob:a,..",
-            "default,cronjob:a,0000000000000_x_/../../b_x_0"})
+    @CsvSource({"..,cronjob:a,", "default,..:a,", "default,cronjob:../b,", "default,cronjob:/b,",
+        "default,cronjob:a,..",
+        "default,cronjob:a,0000000000000_x_/../../b_x_0"})
     void noNameLeadsOutsideItsFolder(String namespace, String workload, @Nullable String folder) {
         assertThatThrownBy(() -> request(namespace, workload, folder == null ? Map.of() : Map.of("folder", folder)))
                 .isInstanceOf(PodLogs.Unavailable.class);
@@ -124,7 +127,8 @@ class LogArchiveTest {
     }
 
     private Path folder(String job, int day) {
-        return root.resolve("default/cronjob", job, new ArchivedLog(day(day), job + "-" + day, "pod", "uid", 0).folder());
+        return root.resolve("default/cronjob", job,
+                new ArchivedLog(day(day), job + "-" + day, "pod", "uid", 0).folder());
     }
 
     private static void print(LogWriter writer, int day) throws IOException {

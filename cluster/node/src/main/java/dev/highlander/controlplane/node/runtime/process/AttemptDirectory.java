@@ -75,17 +75,18 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     /** Creates a file that only its owner can read. */
     void create(String name, String text) throws IOException {
-        Files.createFile(file(name), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file(name),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file(name), text);
     }
 
     /** The link is relative, so that it also holds in a copy of the data directory. */
     void archiveLogIn(Path folder) {
-try {
-        Files.createSymbolicLink(file("archive"), path.toAbsolutePath().normalize().relativize(folder));
-} catch (IOException e) {
- log.warn("the log of container {} will be deleted with its pod: {}", attempt, e.toString());
-}
+        try {
+            Files.createSymbolicLink(file("archive"), path.toAbsolutePath().normalize().relativize(folder));
+        } catch (IOException e) {
+            log.warn("the log of container {} will be deleted with its pod: {}", attempt, e.toString());
+        }
     }
 
     /** Its folder in the log archive, which need not exist. */

@@ -36,7 +36,7 @@ final class AttemptWatch implements AutoCloseable {
 
     private final WatchService service;
     private final Supervision supervision;
- private final LongConsumer archiveGrowth;
+    private final LongConsumer archiveGrowth;
     private final Map<Attempt, Watched> live = new ConcurrentHashMap<>();
     private final Map<WatchKey, Watched> byKey = new ConcurrentHashMap<>();
     private final Thread thread;
@@ -46,7 +46,7 @@ final class AttemptWatch implements AutoCloseable {
             AtomicBoolean settling) {}
 
     AttemptWatch(WatchService service, Supervision supervision, LongConsumer archiveGrowth) {
- this.archiveGrowth = archiveGrowth;
+        this.archiveGrowth = archiveGrowth;
         this.service = service;
         this.supervision = supervision;
         this.thread = Thread.ofPlatform().name("node-process-watch").daemon().unstarted(this::run);
@@ -64,7 +64,8 @@ final class AttemptWatch implements AutoCloseable {
         }
         WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
                 StandardWatchEventKinds.ENTRY_MODIFY);
-        Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth), key, new AtomicBoolean(),
+        Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth), key,
+                new AtomicBoolean(),
                 new AtomicBoolean());
         live.put(directory.attempt(), watched);
         byKey.put(key, watched);

@@ -43,8 +43,8 @@ final class OutputCollector implements LogSource {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
- private final Optional<Path> archiveFolder;
- private final LongConsumer archiveGrowth;
+    private final Optional<Path> archiveFolder;
+    private final LongConsumer archiveGrowth;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** All guarded by {@code lock}. */
@@ -64,8 +64,8 @@ final class OutputCollector implements LogSource {
     private record Deferred(long errorEnd, long outputEnd) {}
 
     OutputCollector(AttemptDirectory directory, LongConsumer archiveGrowth) throws IOException {
- this.archiveFolder = directory.archiveFolder();
- this.archiveGrowth = archiveGrowth;
+        this.archiveFolder = directory.archiveFolder();
+        this.archiveGrowth = archiveGrowth;
         this.directory = directory;
         this.output = new RawFile(directory.file("stdout"), false);
         this.error = new RawFile(directory.file("stderr"), true);
@@ -303,7 +303,9 @@ final class OutputCollector implements LogSource {
         LogWriter writer = log;
         if (writer == null) {
             Path own = Files.createDirectories(directory.file("log"));
- writer = archiveFolder.isPresent() ? LogWriter.archived(archiveFolder.get(), own, archiveGrowth) : new LogWriter(own);
+            writer = archiveFolder.isPresent()
+                    ? LogWriter.archived(archiveFolder.get(), own, archiveGrowth)
+                    : new LogWriter(own);
             output.offset = writer.output();
             error.offset = writer.error();
             output.reclaimed = output.offset;

@@ -67,7 +67,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final HostStops hostStops;
     private final Supervision supervision;
     private final AttemptWatch watch;
- private final LogArchive archive;
+    private final LogArchive archive;
     private final Launcher launcher;
     private final CommandResolver commands;
     private final PodNetworkNamespaces networks;
@@ -84,7 +84,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.hostStops = new HostStops(machine, records, clock, this::announce);
         this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
         this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
- this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision, archive::grew);
+        this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
+                archive::grew);
         this.launcher = new Launcher(machine, directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
@@ -239,7 +240,8 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
-    public void start(Launch asked, Optional<Path> archiveFolder) throws StartRefused, IOException, InterruptedException {
+    public void start(Launch asked, Optional<Path> archiveFolder)
+            throws StartRefused, IOException, InterruptedException {
         Launch launch = commands.resolve(asked);
         Attempt attempt = launch.attempt();
         List<AttemptDirectory> before = directories.attempts(attempt.pod()).getOrDefault(attempt.container(),
@@ -251,7 +253,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             }
         }
         AttemptDirectory directory = launcher.prepare(launch);
- archiveFolder.ifPresent(directory::archiveLogIn);
+        archiveFolder.ifPresent(directory::archiveLogIn);
         OutputCollector output = watch.watch(directory);
         for (AttemptDirectory earlier : before) {
             if (earlier.attempt().number() <= attempt.number() - KEPT_ATTEMPTS) {
@@ -366,7 +368,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             return Optional.empty();
         }
         OutputCollector running = watch.collector(attempt).orElse(null);
- return Optional.of(running != null ? running : new OutputCollector(directory, archive::grew));
+        return Optional.of(running != null ? running : new OutputCollector(directory, archive::grew));
     }
 
     @Override
@@ -400,7 +402,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
- archive.close();
+        archive.close();
         try {
             watch.close();
             for (PodUid pod : directories.folders().list()) {
@@ -416,10 +418,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private Set<Path> openLogs() {
- return watch.logDirectories();
-}
+        return watch.logDirectories();
+    }
 
-private boolean isIdle(PodUid pod) throws IOException {
+    private boolean isIdle(PodUid pod) throws IOException {
         return directories.attempts(pod).values().stream().allMatch(attempts -> attempts.getLast().ended());
     }
 

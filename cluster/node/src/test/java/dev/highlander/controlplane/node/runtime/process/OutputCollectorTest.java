@@ -23,7 +23,8 @@ class OutputCollectorTest {
 
     OutputCollectorTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
-        this.collector = new OutputCollector(new AttemptDirectory(new Attempt(new PodUid("pod"), "main", 0), folder), _ -> {});
+        this.collector = new OutputCollector(new AttemptDirectory(new Attempt(new PodUid("pod"), "main", 0), folder),
+                _ -> {});
     }
 
     @Test

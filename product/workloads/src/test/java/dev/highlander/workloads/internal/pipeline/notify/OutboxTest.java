@@ -1,16 +1,21 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,5 +111,24 @@ class OutboxTest {
         return Notice.of(NoticeType.RunFailed, "cronjob/default/job-" + job, time,
                 "run job-" + job + ": exited with code 1",
                 "private");
+    }
+
+    @Test
+    void theStateOfVersion070IsRead() throws Exception {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(
+                    """
+                            {"enabled": 1, "outboxes": {}, "misrouted": [], "unmatched": {}, "marks": {"cronjob/default/a": {
+                              "open": [{"id": "1", "type": "RunFailed", "workload": "cronjob/default/a", "time": 2, "cause": "code 1", "output": ""}],
+                              "reported": 2, "health": "UNHEALTHY", "healthSince": 2, "runs": {"start": 2, "ended": []},
+                              "missed": 0, "failover": 0, "crashes": [], "recovered": 0, "flapped": 0}}}"""
+                            .getBytes(UTF_8));
+        }
+        NotificationState state = StateStore.decode(Base64.getEncoder().encodeToString(bytes.toByteArray()))
+                .orElseThrow();
+
+        assertThat(state.marks().values()).singleElement().returns(OutputThrottle.NONE, WorkloadMark::output)
+                .returns("", mark -> mark.open().getFirst().server());
     }
 }
