@@ -96,7 +96,8 @@ final class Overview {
                 "healthy", count(workloads, WorkloadRow::healthy), "failed", count(workloads, WorkloadRow::failed),
                 "guarded", count(workloads, WorkloadRow::guarded), "atRisk", count(workloads, WorkloadRow::atRisk),
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
-        overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
+        overview.put("starting", count(workloads, row -> row.starting(now)));
+ overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
                 .limit(MAX_NAMESPACES).toList());
         overview.put("orphanedPauses", documents.pausedWorkloads(views).stream().filter(paused -> !paused.exists())
                 .limit(WORKLOADS_PER_PAGE).toList());

@@ -3,9 +3,9 @@ package dev.highlander.app.up;
 import dev.highlander.app.controller.RecentEvents;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
-import dev.highlander.resources.custom.Attempt;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
@@ -117,7 +117,8 @@ final class EventLines implements WorkloadListener {
         String kind = event.subject().split(" ", 2)[0];
         if (event.warning()) {
             // Each stop makes the node not ready, which every pod would report.
-            return !event.reason().equals("NodeNotReady");
+            // A startup probe fails in every ordinary start. If it never succeeds, the controller reports the attempt.
+            return !event.reason().equals("NodeNotReady") && !event.message().startsWith("Startup probe failed");
         }
         if (kind.endsWith("CronJob") && event.reason().equals("Deleted") && event.message().startsWith("Job ")) {
             return false; // pruned history

@@ -13,6 +13,7 @@ import java.util.Set;
  */
 public record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
     private static final Duration RECENT = Duration.ofHours(1);
+ private static final Duration USUAL_START = Duration.ofSeconds(30);
     private static final Set<String> FAILED_PHASES = Set.of("Failed", "Refused", "Stalled");
 
     public static WorkloadRow of(WorkloadStatusView workload, Instant now) {
@@ -22,6 +23,13 @@ public record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
 
     public boolean healthy() {
         return workload.healthy();
+    }
+
+    /** Whether it is a process that is not healthy yet, but has only just begun to start, and without an error. */
+    public boolean starting(Instant now) {
+        return workload.kind() == WorkloadStatusView.Kind.PROCESS && !healthy() && workload.lastError().isEmpty()
+                && Set.of("Pending", "Replacing").contains(workload.phase())
+                && workload.lastTransition().filter(now.minus(USUAL_START)::isBefore).isPresent();
     }
 
     /** Whether it will not recover without an operator, or is a cron job whose last run has failed. */

@@ -76,10 +76,11 @@ async function load() {
   }
 }
 
-function draw({ counts, namespaces, workloads, pods, events, orphanedPauses }, summary) {
+function draw({ counts: counted, starting, namespaces, workloads, pods, events, orphanedPauses }, summary) {
+  const counts = { ...counted, starting };
   const named = query.get('filter') || query.get('namespace');
   const filtered = Object.keys(NO_FILTER).some((name) => query.get(name));
-  const unhealthy = counts.workloads - counts.healthy;
+  const unhealthy = counts.workloads - counts.healthy - starting;
   document.title = `Workloads${unhealthy ? ` (${unhealthy} unhealthy)` : ''} · ${summary.controller.id} · Highlander`;
   children($('summary'), [healthCard(counts, summary, query, orphanedPauses)]);
   children($('namespace'), [h('option', { value: '' }, 'All namespaces'),

@@ -5,16 +5,17 @@ import { h, trouble } from './view.js';
 
 const number = (n) => n.toLocaleString('en');
 
-function headline({ workloads, healthy }) {
-  const unhealthy = workloads - healthy;
+function headline({ workloads, healthy, starting }) {
+  const unhealthy = workloads - healthy - starting;
   if (workloads === 0) return 'No workloads';
+  if (starting && !unhealthy) return `${number(starting)} ${starting === 1 ? 'workload is' : 'workloads are'} starting`;
   if (workloads === 1) return `The workload is ${unhealthy ? 'unhealthy' : 'healthy'}`;
   return unhealthy ? `${number(unhealthy)} of ${number(workloads)} workloads ${unhealthy === 1 ? 'is' : 'are'} unhealthy` : `All ${number(workloads)} workloads are healthy`;
 }
 
 /** query: the URL's parameters, which determine the selected count. */
 export function healthCard(counts, { controller: c, ready, tenantPause }, query, orphanedPauses) {
-  const unhealthy = counts.workloads - counts.healthy;
+  const unhealthy = counts.workloads - counts.healthy - counts.starting;
   const count = (label, n, tone, name, value) => h('button', { class: `count ${n ? tone : ''}`, type: 'button', 'data-name': name, 'data-value': value,
     'aria-pressed': String(query.get(name) === value) }, h('b', {}, number(n)), ' ', label);
   const problems = [c.state === 'Normal' ? '' : 'This controller is degraded.', c.lastError,
