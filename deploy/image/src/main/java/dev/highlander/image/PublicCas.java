@@ -38,12 +38,15 @@ final class PublicCas {
             }
             for (Path file : Files.isDirectory(publicList) ? Folders.files(publicList) : List.<Path>of()) {
                 try (InputStream in = Files.newInputStream(file)) {
-                    kept.setCertificateEntry(file.getFileName().toString(), CertificateFactory.getInstance("X.509").generateCertificate(in));
+                    kept.setCertificateEntry(file.getFileName().toString(),
+                            CertificateFactory.getInstance("X.509").generateCertificate(in));
                 }
             }
             if (kept.size() == 0) {
-                throw new IOException("the JDK's cacerts has no CA that is known to be public; install Mozilla's list in "
-                        + publicList + " (the package ca-certificates), or build with the JDK's original cacerts");
+                throw new IOException(
+                        "the JDK's cacerts has no CA that is known to be public; install Mozilla's list in "
+                                + publicList
+                                + " (the package ca-certificates), or build with the JDK's original cacerts");
             }
             Files.delete(cacerts);
             try (OutputStream out = Files.newOutputStream(cacerts)) {

@@ -16,7 +16,8 @@ class PublicCasTest {
     @Test
     void onlyBundledAndListedCasStay(@TempDir Path folder) throws Exception {
         char[] password = "changeit".toCharArray();
-        KeyStore jdk = KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(), password);
+        KeyStore jdk = KeyStore.getInstance(Path.of(System.getProperty("java.home"), "lib/security/cacerts").toFile(),
+                password);
         Iterator<String> samples = jdk.aliases().asIterator();
         KeyStore machine = KeyStore.getInstance("JKS");
         machine.load(null, null);

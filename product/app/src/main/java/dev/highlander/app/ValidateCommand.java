@@ -98,7 +98,8 @@ final class ValidateCommand implements Runnable {
         WallClockSchedule schedule = new WallClockSchedule(cron.schedule(), zone);
         List<String> times = Stream
                 .iterate(schedule.next(clock.instant()), Optional::isPresent, time -> time.flatMap(schedule::next))
-                .limit(NEXT_TIMES).map(time -> TIME.format(TimeZones.local(time.orElseThrow().plus(delay), zone))).toList();
+                .limit(NEXT_TIMES).map(time -> TIME.format(TimeZones.local(time.orElseThrow().plus(delay), zone)))
+                .toList();
         if (times.isEmpty()) {
             return " never runs";
         }

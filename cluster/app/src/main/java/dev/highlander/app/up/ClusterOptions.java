@@ -22,7 +22,8 @@ import java.util.Optional;
  * @param clusterPorts when the node binds ports 443 and 53 of the cluster IPs
  */
 record ClusterOptions(int apiPort, Storage storage, Simulation simulation, RuntimeChoice containers,
-        ServiceRange services, long storageQuota, boolean replaceKeys, Optional<InetSocketAddress> endpoint, ClusterPorts clusterPorts) {
+        ServiceRange services, long storageQuota, boolean replaceKeys, Optional<InetSocketAddress> endpoint,
+        ClusterPorts clusterPorts) {
     /** Options for an in-memory cluster on a free port, with the process runtime. */
     static ClusterOptions passing(ServiceRange services) {
         return new ClusterOptions(0, new Storage.Memory(), Simulation.ofNodes(0), RuntimeChoice.of(RuntimeKind.PROCESS),

@@ -200,9 +200,10 @@ final class EmbeddedCluster implements AutoCloseable {
             parts.add("kube-scheduler",
                     client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
 
-            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node,
-                    user -> component(closing, clients, user), Aside.of(runtime), clock,
-                    time));
+            Nodes nodes = closing.add("nodes",
+                    Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node,
+                            user -> component(closing, clients, user), Aside.of(runtime), clock,
+                            time));
             nodes.agent().ifPresent(agent -> reachable.add(nodes.name(), agent));
             if (nodes.agent().isPresent()) {
                 closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),

@@ -47,7 +47,8 @@ sealed interface Nodes extends AutoCloseable {
         }
         KubernetesClient client = clients.apply("system:node:" + host.name());
         SimulatedFleet.forget(client);
-        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host.name(), range, clusterPorts, clock,
+        ServiceNetwork services = ServiceNetwork.start(clients.apply("system:kube-proxy"), host.name(), range,
+                clusterPorts, clock,
                 time);
         return new ThisMachine(host.name(), runtime.version(), services, NodeAgent.start(client, runtime,
                 host.evictingAt(Thresholds.NONE).with(services), clock, time));

@@ -34,7 +34,8 @@ final class Systemd {
     static boolean isUpgrading() {
         String invocation = System.getenv("INVOCATION_ID");
         try {
-            return invocation != null && Files.exists(UPGRADE_REQUEST) && Files.readString(UPGRADE_REQUEST).strip().equals(invocation);
+            return invocation != null && Files.exists(UPGRADE_REQUEST)
+                    && Files.readString(UPGRADE_REQUEST).strip().equals(invocation);
         } catch (IOException e) {
             LOG.warn("cannot read {}, so all programs are stopped: {}", UPGRADE_REQUEST, e.toString());
             return false;

@@ -217,7 +217,8 @@ public final class UpCommand implements Callable<Integer> {
                     LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
-                                    sharedStore.replaceKeys, endpoint, noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
+                                    sharedStore.replaceKeys, endpoint,
+                                    noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
                             group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);

@@ -151,7 +151,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     /** Stops the selected pods' containers and reports their status. No container starts afterwards. */
-    public void drain(Predicate<ObservedPod> selected, ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
+    public void drain(Predicate<ObservedPod> selected, ShutdownGrace grace, Consumer<String> progress,
+            CompletionStage<?> forced)
             throws InterruptedException {
         stopDeciding();
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(selected, grace);

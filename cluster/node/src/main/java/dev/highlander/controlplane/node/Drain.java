@@ -74,8 +74,8 @@ final class Drain {
             List<Attempt> attempts = new ArrayList<>();
             for (ObservedPod observed : runtime.list()) {
                 if (selected.test(observed)) {
-addLiving(observed, all);
-}
+                    addLiving(observed, all);
+                }
                 // What the previous shutdown stopped may not have been reported yet.
                 attempts.addAll(reconciler.interrupted(observed.containers()));
             }

@@ -90,7 +90,8 @@ final class Launches {
         }
         Console console = AgentStreams.console(container);
         boolean mounts = container.getVolumeMounts() != null && container.getVolumeMounts().stream()
-.anyMatch(mount -> !(HostProgram.failsOver(pod.getSpec()) && mount.getMountPath().startsWith(GUARD_MOUNTS)));
+                .anyMatch(mount -> !(HostProgram.failsOver(pod.getSpec())
+                        && mount.getMountPath().startsWith(GUARD_MOUNTS)));
         if (host.mode().isPlainProcess()
                 && (mounts || console.input() || console.terminal() || rights(container).readOnlyRoot())) {
             throw new StartRefused("CreateContainerConfigError",

@@ -257,12 +257,12 @@ final class NodeStatusReporter {
         Map<String, String> held = node.getMetadata().getLabels();
         return held != null && held.entrySet().containsAll(labels().entrySet())
                 && Stream.of(HostProgram.NODE_LABEL, HostProgram.FAILOVER_NODE_LABEL)
-.allMatch(label -> held.containsKey(label) == labels().containsKey(label));
+                        .allMatch(label -> held.containsKey(label) == labels().containsKey(label));
     }
 
     private Node withLabels(Node node) {
         return new NodeBuilder(node).editMetadata().removeFromLabels(HostProgram.NODE_LABEL)
-.removeFromLabels(HostProgram.FAILOVER_NODE_LABEL).addToLabels(labels())
+                .removeFromLabels(HostProgram.FAILOVER_NODE_LABEL).addToLabels(labels())
                 .endMetadata().build();
     }
 }

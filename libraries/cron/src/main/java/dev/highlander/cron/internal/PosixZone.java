@@ -16,7 +16,8 @@ final class PosixZone {
     private static final int LAST_YEAR = 2200;
     private static final int HOUR = 3600;
     private static final String NAME = "(?:<[^>]+>|[A-Za-z]+)";
-    private static final Pattern RULE = Pattern.compile(NAME + "(?<standard>[-+0-9:]+)" + NAME + "(?<daylight>[-+0-9:]*),(?<start>[^,]+),(?<end>[^,]+)");
+    private static final Pattern RULE = Pattern
+            .compile(NAME + "(?<standard>[-+0-9:]+)" + NAME + "(?<daylight>[-+0-9:]*),(?<start>[^,]+),(?<end>[^,]+)");
 
     private PosixZone() {}
 
@@ -33,7 +34,9 @@ final class PosixZone {
         // POSIX counts offsets westwards.
         ZoneOffset standard = ZoneOffset.ofTotalSeconds(-seconds(rule.group("standard")));
         ZoneOffset daylight = ZoneOffset.ofTotalSeconds(
-                rule.group("daylight").isEmpty() ? standard.getTotalSeconds() + HOUR : -seconds(rule.group("daylight")));
+                rule.group("daylight").isEmpty()
+                        ? standard.getTotalSeconds() + HOUR
+                        : -seconds(rule.group("daylight")));
         for (int year = FIRST_YEAR; year <= LAST_YEAR; year++) {
             changes.put(localTime(rule.group("start"), year).toEpochSecond(standard), daylight);
             changes.put(localTime(rule.group("end"), year).toEpochSecond(daylight), standard);
@@ -59,7 +62,8 @@ final class PosixZone {
         String[] parts = text.substring(1).split("\\.", -1);
         int week = Integer.parseInt(parts[1]);
         return LocalDate.of(year, Integer.parseInt(parts[0]), 1).with(
-                TemporalAdjusters.dayOfWeekInMonth(week == 5 ? -1 : week, DayOfWeek.SUNDAY.plus(Integer.parseInt(parts[2]))));
+                TemporalAdjusters.dayOfWeekInMonth(week == 5 ? -1 : week,
+                        DayOfWeek.SUNDAY.plus(Integer.parseInt(parts[2]))));
     }
 
     /** {@code [+|-]HOURS[:MINUTES[:SECONDS]]} */

@@ -23,7 +23,8 @@ final class TzifParser {
     /** Some files begin with a transition at the start of time, which Java cannot represent. */
     private static final long EARLIEST_SECOND = -100_000_000_000L;
 
-    private record Header(int utIndicators, int standardIndicators, int leapSeconds, int transitions, int types, int characters) {
+    private record Header(int utIndicators, int standardIndicators, int leapSeconds, int transitions, int types,
+            int characters) {
         static Header read(ByteBuffer data) {
             data.position(data.position() + PREAMBLE_BYTES);
             return new Header(data.getInt(), data.getInt(), data.getInt(), data.getInt(), data.getInt(), data.getInt());
@@ -44,7 +45,8 @@ final class TzifParser {
         }
         try {
             return parse(ByteBuffer.wrap(file));
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException | DateTimeException e) {
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IllegalArgumentException
+                | DateTimeException e) {
             throw new IOException("it is damaged: " + e, e);
         }
     }
@@ -63,7 +65,8 @@ final class TzifParser {
             offsets.put(Math.max(EARLIEST_SECOND, data.getLong(times + i * Long.BYTES)),
                     ZoneOffset.ofTotalSeconds(data.getInt(types + type * TYPE_BYTES)));
         }
-        String footer = StandardCharsets.US_ASCII.decode(data.position(times + header.dataBytes(Long.BYTES))).toString();
+        String footer = StandardCharsets.US_ASCII.decode(data.position(times + header.dataBytes(Long.BYTES)))
+                .toString();
         offsets.putAll(PosixZone.changes(footer.strip()).tailMap(offsets.lastKey(), false));
         return rules(offsets);
     }
@@ -75,7 +78,8 @@ final class TzifParser {
         List<ZoneOffsetTransition> transitions = new ArrayList<>();
         for (Map.Entry<Long, ZoneOffset> change : offsets.entrySet()) {
             if (!change.getValue().equals(current)) {
-                transitions.add(ZoneOffsetTransition.of(LocalDateTime.ofEpochSecond(change.getKey(), 0, current), current, change.getValue()));
+                transitions.add(ZoneOffsetTransition.of(LocalDateTime.ofEpochSecond(change.getKey(), 0, current),
+                        current, change.getValue()));
                 current = change.getValue();
             }
         }

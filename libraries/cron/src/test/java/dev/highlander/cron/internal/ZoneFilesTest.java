@@ -34,7 +34,8 @@ class ZoneFilesTest {
     private static final ZoneId BOGOTA = ZoneId.of("America/Bogota");
     private static final Instant JULY = Instant.parse("2040-07-01T00:00:00Z");
     private static final Pattern ZDUMP_LINE = Pattern.compile("(\\S+) +(.*) UT = .* gmtoff=(-?[0-9]+)");
-    private static final DateTimeFormatter ZDUMP_TIME = DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu", Locale.US);
+    private static final DateTimeFormatter ZDUMP_TIME = DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu",
+            Locale.US);
 
     @TempDir
     Path directory;
@@ -64,7 +65,8 @@ class ZoneFilesTest {
         }
         // zdump prints nothing for a zone without changes.
         for (var zone : zones.entrySet()) {
-            assertThat(run("env", List.of("TZ=" + zone.getKey(), "date", "-d", JULY.toString(), "+%z")).strip()).as(zone.getKey())
+            assertThat(run("env", List.of("TZ=" + zone.getKey(), "date", "-d", JULY.toString(), "+%z")).strip())
+                    .as(zone.getKey())
                     .isEqualTo(DateTimeFormatter.ofPattern("xx", Locale.ROOT).format(zone.getValue().getOffset(JULY)));
         }
     }
@@ -79,12 +81,14 @@ class ZoneFilesTest {
                 Rule New 2020 max - Oct lastSun 25:00 0 S
                 Zone America/Bogota -4:00 New N%sT
                 """);
-        assertThat(run("/usr/sbin/zic", List.of("-b", "slim", "-d", directory.toString(), source.toString()))).isEmpty();
+        assertThat(run("/usr/sbin/zic", List.of("-b", "slim", "-d", directory.toString(), source.toString())))
+                .isEmpty();
         assertThat(files.rules(BOGOTA).getOffset(JULY)).isEqualTo(ZoneOffset.of("-03:30"));
         assertThat(files.rules(BOGOTA).previousTransition(JULY).getDateTimeBefore()).isEqualTo("2040-03-20T23:00");
         assertThat(files.rules(BOGOTA).nextTransition(JULY).getDateTimeBefore()).isEqualTo("2040-10-29T01:00");
 
-        Files.setLastModifiedTime(Files.writeString(directory.resolve("America/Bogota"), "TZif2\n"), FileTime.fromMillis(1));
+        Files.setLastModifiedTime(Files.writeString(directory.resolve("America/Bogota"), "TZif2\n"),
+                FileTime.fromMillis(1));
         assertThat(files.rules(BOGOTA)).isEqualTo(BOGOTA.getRules());
     }
 

@@ -43,7 +43,8 @@ abstract class GateContract {
     private static final String DAEMON = "setsid -f sh -c 'echo $$ >daemon; while [ -e daemon ] && ! cp ping pong; do sleep 0.05; done' 2>/dev/null;"
             + " until [ -s daemon ]; do sleep 0.01; done; ";
     /** After SIGTERM it needs the file {@code go} to finish. */
-    private static final String SLOW_WORKER = "sh -c 'trap \": >signalled; until [ -e go ]; do sleep 0.05; done; : >saved; exit\" TERM; " + IDLE + "'";
+    private static final String SLOW_WORKER = "sh -c 'trap \": >signalled; until [ -e go ]; do sleep 0.05; done; : >saved; exit\" TERM; "
+            + IDLE + "'";
 
     final GateRig rig;
 

@@ -52,6 +52,7 @@ public final class MemoryDirectory {
         Path target = Files.readSymbolicLink(link);
         return MEMORY.equals(target.getParent()) && String.valueOf(target.getFileName()).startsWith(PREFIX)
                 && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)
-                && Files.getOwner(target, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
+                && Files.getOwner(target, LinkOption.NOFOLLOW_LINKS)
+                        .equals(Files.getOwner(link, LinkOption.NOFOLLOW_LINKS));
     }
 }

@@ -96,7 +96,8 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     /** The same for a machine that it shares with other software. The type of {@code clusterPorts} is no API. */
-    public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, ClusterPorts clusterPorts,
+    public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range,
+            ClusterPorts clusterPorts,
             InstantSource clock, TimeSource time) {
         return start(client, node, range, LoopbackAddresses.PLACES, clusterPorts, clock, time);
     }
@@ -160,7 +161,8 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
     }
 
     private boolean mayUsePorts(Pod pod) {
-        return clusterPorts == ClusterPorts.AT_START || (clusterPorts == ClusterPorts.ON_DEMAND && !HostProgram.isIn(pod.getSpec()));
+        return clusterPorts == ClusterPorts.AT_START
+                || (clusterPorts == ClusterPorts.ON_DEMAND && !HostProgram.isIn(pod.getSpec()));
     }
 
     private void awaitDecision(Pod pod) throws InterruptedException {
@@ -211,9 +213,11 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
             }
             fronts.start(open);
             if (clusterPorts == ClusterPorts.NEVER) {
-                condition.set(false, "NamesNotServed", "services are reachable by cluster IP, but not by DNS name: --no-cluster-ports is set");
+                condition.set(false, "NamesNotServed",
+                        "services are reachable by cluster IP, but not by DNS name: --no-cluster-ports is set");
             } else {
-                condition.set(true, "Served", "services are reachable by cluster IP; DNS names are served from the first container on");
+                condition.set(true, "Served",
+                        "services are reachable by cluster IP; DNS names are served from the first container on");
             }
             return true;
         } catch (NotAllowedException e) {

@@ -50,7 +50,8 @@ final class ServiceProxy implements AutoCloseable {
     private volatile @Nullable LoopbackAddresses addresses;
     private volatile List<String> nodeAddresses = List.of();
 
-    ServiceProxy(KubernetesClient client, ServiceView view, String node, ClusterPorts clusterPorts, InstantSource clock, TimeSource time) {
+    ServiceProxy(KubernetesClient client, ServiceView view, String node, ClusterPorts clusterPorts, InstantSource clock,
+            TimeSource time) {
         this.view = view;
         this.node = node;
         this.clusterPorts = clusterPorts;
@@ -114,7 +115,8 @@ final class ServiceProxy implements AutoCloseable {
         Outcome outcome = reconcile(name);
         if (!servesApiServer()) {
             apiServerWanted = false;
-            log.warn("another program has port 443, and keeps it; pods get the API server's own address instead of its cluster IP");
+            log.warn(
+                    "another program has port 443, and keeps it; pods get the API server's own address instead of its cluster IP");
         }
         apiServerTried.countDown();
         return outcome;

@@ -191,7 +191,8 @@ final class Lifecycle {
         for (Container init : inits) {
             if (sidecar(init)) {
                 keepRunning(init, "Always", true);
-                if (!initializedInThisBoot && !(current(init) instanceof ContainerState.Running && health(init).started())) {
+                if (!initializedInThisBoot
+                        && !(current(init) instanceof ContainerState.Running && health(init).started())) {
                     return;
                 }
             } else if (!initializedInThisBoot && !(succeeded(init) && ranInThisBoot(init))) {
@@ -233,9 +234,10 @@ final class Lifecycle {
 
     private void runAgain(Container container, ContainerState.Exited exited, boolean init) {
         // A termination by node shutdown or a reboot does not count as a crash.
-        int streak = view.excused().contains(exited.attempt()) || !ranInThisBoot(container) || isRecycledHostProgram(exited)
-                ? 0
-                : CrashBackoff.nextStreak(exited);
+        int streak = view.excused().contains(exited.attempt()) || !ranInThisBoot(container)
+                || isRecycledHostProgram(exited)
+                        ? 0
+                        : CrashBackoff.nextStreak(exited);
         Duration delay = CrashBackoff.delay(streak);
         Instant ready = exited.finishedAt().plus(delay);
         if (view.now().isBefore(ready)) {

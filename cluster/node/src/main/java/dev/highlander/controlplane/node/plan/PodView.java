@@ -41,9 +41,12 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
 
     /** On a machine that has not rebooted. */
     public PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
-            Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,
-            Instant startTime, String address, String podAddress, String scheme, String lacks, Set<Attempt> excused, Instant now) {
-        this(pod, containers, health, obstacles, preparation, refusal, prepared, startTime, address, podAddress, scheme, lacks, excused, now, Set.of());
+            Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal,
+            boolean prepared,
+            Instant startTime, String address, String podAddress, String scheme, String lacks, Set<Attempt> excused,
+            Instant now) {
+        this(pod, containers, health, obstacles, preparation, refusal, prepared, startTime, address, podAddress, scheme,
+                lacks, excused, now, Set.of());
     }
 
     /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */

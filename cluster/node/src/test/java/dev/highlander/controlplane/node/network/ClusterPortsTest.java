@@ -30,15 +30,18 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class ClusterPortsTest {
     private static final ServiceRange RANGE = ServiceRange.parse("127.96.0.0/16");
-    private static final Pod CONTAINER = new PodBuilder().withNewMetadata().withNamespace("default").withName("p").endMetadata().withNewSpec().endSpec().build();
-    private static final Pod HOST_PROGRAM = new PodBuilder(CONTAINER).editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true").endSpec().build();
+    private static final Pod CONTAINER = new PodBuilder().withNewMetadata().withNamespace("default").withName("p")
+            .endMetadata().withNewSpec().endSpec().build();
+    private static final Pod HOST_PROGRAM = new PodBuilder(CONTAINER).editSpec()
+            .addToNodeSelector(HostProgram.NODE_LABEL, "true").endSpec().build();
 
     @AutoClose
     private final SystemTime time = new SystemTime("cluster-ports");
     @AutoClose
     private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults()
             .serving(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size())));
-    private final String apiAddress = RefusedNetworkTest.service(cluster, "kubernetes", "ClusterIP", Ports.next()).getSpec().getClusterIP();
+    private final String apiAddress = RefusedNetworkTest.service(cluster, "kubernetes", "ClusterIP", Ports.next())
+            .getSpec().getClusterIP();
 
     @BeforeAll
     static void needsRoot() {
@@ -77,7 +80,8 @@ class ClusterPortsTest {
             // Both changes reach the proxy in this order, and the first would make it try again.
             cluster.client().services().inNamespace("default").withName("kubernetes").edit(
                     service -> new ServiceBuilder(service).editMetadata().addToLabels("a", "b").endMetadata().build());
-            String other = RefusedNetworkTest.service(cluster, "web", "ClusterIP", Ports.next()).getSpec().getClusterIP();
+            String other = RefusedNetworkTest.service(cluster, "web", "ClusterIP", Ports.next()).getSpec()
+                    .getClusterIP();
             await().ignoreExceptions().untilAsserted(() -> new Socket(other, 443).close());
 
             assertThatCode(() -> listen(apiAddress, 443).close()).doesNotThrowAnyException();

@@ -41,7 +41,8 @@ class RefusedNetworkTest {
             client.resource(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build()).create();
             service(cluster, "kubernetes", "ClusterIP", 6443);
             Service open = service(cluster, "web", "NodePort", pod.getLocalPort());
-            try (ServiceNetwork network = ServiceNetwork.start(client, NODE, ServiceRange.USUAL, List.of(ip), ClusterPorts.AT_START,
+            try (ServiceNetwork network = ServiceNetwork.start(client, NODE, ServiceRange.USUAL, List.of(ip),
+                    ClusterPorts.AT_START,
                     InstantSource.system(),
                     time)) {
                 await().atMost(BOUND).untilAsserted(() -> assertThat(client.nodes().withName(NODE).get().getStatus()

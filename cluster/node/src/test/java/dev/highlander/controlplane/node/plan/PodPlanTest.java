@@ -40,7 +40,8 @@ class PodPlanTest {
 
     @Test
     void afterARebootInitContainersRunAgainInTheirOrder() {
-        world.init("install").sidecar("agent").exited("install", 0, 0, 0, Instant.EPOCH).exited("agent", 0, 0, 137, Instant.EPOCH)
+        world.init("install").sidecar("agent").exited("install", 0, 0, 0, Instant.EPOCH)
+                .exited("agent", 0, 0, 137, Instant.EPOCH)
                 .exited("main", 0, 0, 137, Instant.EPOCH).reboot();
         assertThat(World.starts(world.decide())).containsExactly("install#1");
         assertThat(world.decide().status().getPhase()).isEqualTo("Running");
@@ -51,7 +52,8 @@ class PodPlanTest {
 
     @Test
     void aRebootFailsAPodThatNeverRestartsBecauseItsProgramMayHaveStarted() {
-        PodPlan plan = world.policy("Never").init("install").exited("install", 0, 0, 0, Instant.EPOCH).reboot().decide();
+        PodPlan plan = world.policy("Never").init("install").exited("install", 0, 0, 0, Instant.EPOCH).reboot()
+                .decide();
         assertThat(plan.actions()).isEmpty();
         assertThat(plan.status().getPhase()).isEqualTo("Failed");
     }

@@ -74,7 +74,8 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     /** Creates a file that only its owner can read. */
     void create(String name, String text) throws IOException {
-        Files.createFile(file(name), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.createFile(file(name),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file(name), text);
     }
 

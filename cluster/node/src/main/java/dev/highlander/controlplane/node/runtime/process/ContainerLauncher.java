@@ -42,7 +42,8 @@ final class ContainerLauncher {
     }
 
     List<String> supervisorCommand(AttemptDirectory directory, Launch launch) throws StartRefused, IOException {
-        List<String> words = new ArrayList<>(List.of("sh", directory.file("relay").toString(), directory.path().toString()));
+        List<String> words = new ArrayList<>(
+                List.of("sh", directory.file("relay").toString(), directory.path().toString()));
         words.addAll(networks.nsenterPrefix(launch.attempt().pod()));
         words.addAll(isolation(launch).unshare());
         words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
@@ -50,7 +51,8 @@ final class ContainerLauncher {
     }
 
     /** The command line that runs a command in the namespaces of the container's main process, {@code pid}. */
-    List<String> execCommand(AttemptDirectory directory, long pid, List<String> command, boolean terminal) throws IOException {
+    List<String> execCommand(AttemptDirectory directory, long pid, List<String> command, boolean terminal)
+            throws IOException {
         StringBuilder script = new StringBuilder("cd \"$0\" || exit 126\nexec 9<./enter 8>&2 3>/dev/null\n");
         for (Path group : machine.cgroupsOf(directory).files(directory.attempt())) {
             script.append("echo 0 > ").append(LaunchScript.quote(group.toString())).append(" || exit 126\n");

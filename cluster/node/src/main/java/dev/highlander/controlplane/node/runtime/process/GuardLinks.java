@@ -53,7 +53,8 @@ final class GuardLinks {
         for (Mount mount : mounts) {
             if (belongsToGuard(mount)) {
                 String name = mount.target().substring(MOUNT_ROOT.length());
-                link(root.resolve(name), name.equals(STATUS) ? createStatusDirectory(mount, mounts, ofAgent) : mount.source());
+                link(root.resolve(name),
+                        name.equals(STATUS) ? createStatusDirectory(mount, mounts, ofAgent) : mount.source());
             }
         }
     }

@@ -79,7 +79,8 @@ record HostLauncher(Machine machine) {
     }
 
     /** The command line that runs a probe, a hook or a user's command as the program's user. */
-    static List<String> execCommand(AttemptDirectory directory, List<String> command, boolean terminal) throws IOException {
+    static List<String> execCommand(AttemptDirectory directory, List<String> command, boolean terminal)
+            throws IOException {
         List<String> asUser = step("exec", directory);
         List<String> words = concat(asUser, command);
         if (directory.gated() && GuardLinks.isProbe(command)) {
@@ -94,7 +95,8 @@ record HostLauncher(Machine machine) {
         variables.put(LaunchScript.MARK, launch.attempt().toString());
         List<String> words = new ArrayList<>(List.of(launch.program().workingDirectory().orElseThrow()));
         List<String> throughEnv = new ArrayList<>();
-        variables.forEach((name, value) -> (ShellVariables.canExport(name) ? words : throughEnv).add(name + "=" + value));
+        variables.forEach(
+                (name, value) -> (ShellVariables.canExport(name) ? words : throughEnv).add(name + "=" + value));
         words.add("--");
         if (!throughEnv.isEmpty()) {
             words.addAll(List.of(machine.tools().env(), "--"));
@@ -108,7 +110,8 @@ record HostLauncher(Machine machine) {
     }
 
     private static void writeWords(AttemptDirectory draft, String name, List<String> words) throws IOException {
-        draft.create(name, words.stream().map(LaunchScript::quote).collect(Collectors.joining(" ", "set -- ", " \"$@\"\n")));
+        draft.create(name,
+                words.stream().map(LaunchScript::quote).collect(Collectors.joining(" ", "set -- ", " \"$@\"\n")));
     }
 
     private static List<String> concat(List<String> first, List<String> second) {

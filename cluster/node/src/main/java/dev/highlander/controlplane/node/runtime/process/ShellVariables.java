@@ -6,9 +6,10 @@ import java.util.regex.Pattern;
 final class ShellVariables {
     private static final Pattern VALID = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     /** Bash or dash makes these read-only, computes them, checks their values, or warns of a locale that is not installed. */
-    private static final Pattern SHELLS_OWN = Pattern.compile("BASH(|OPTS|PID|_.*)|COMP_WORDBREAKS|DIRSTACK|EPOCH(REALTIME|SECONDS)"
-            + "|E?UID|FUNCNAME|FUNCNEST|GROUPS|HISTCMD|LC_(ALL|COLLATE|CTYPE|MESSAGES|NUMERIC|TIME)|LINENO|OPTIND|PIPESTATUS|PPID"
-            + "|S?RANDOM|SECONDS|SHELLOPTS|SHLVL|_");
+    private static final Pattern SHELLS_OWN = Pattern
+            .compile("BASH(|OPTS|PID|_.*)|COMP_WORDBREAKS|DIRSTACK|EPOCH(REALTIME|SECONDS)"
+                    + "|E?UID|FUNCNAME|FUNCNEST|GROUPS|HISTCMD|LC_(ALL|COLLATE|CTYPE|MESSAGES|NUMERIC|TIME)|LINENO|OPTIND|PIPESTATUS|PPID"
+                    + "|S?RANDOM|SECONDS|SHELLOPTS|SHLVL|_");
 
     private ShellVariables() {}
 

@@ -53,8 +53,10 @@ class GuardLinksTest {
         List<String> probe = List.of(gate, "probe", "/.highlander/gate/status", "liveness", "0", "1", "exec", "id");
 
         assertThat(GuardLinks.isProbe(probe)).isTrue();
-        assertThat(new GuardLinks(Path.of("/a")).hostProbe(probe, List.of("as-user"))).endsWith("exec", "as-user", "id");
-        assertThat(List.of(List.of(gate, "probe", "/etc/status"), List.of(gate, "run", "--", "id"))).noneMatch(GuardLinks::isProbe);
+        assertThat(new GuardLinks(Path.of("/a")).hostProbe(probe, List.of("as-user"))).endsWith("exec", "as-user",
+                "id");
+        assertThat(List.of(List.of(gate, "probe", "/etc/status"), List.of(gate, "run", "--", "id")))
+                .noneMatch(GuardLinks::isProbe);
     }
 
     @Test

@@ -161,12 +161,14 @@ class HostProgramsTest {
 
     @Test
     void aStopThatTheAgentHasAbandonedEndsAfterTheGracePeriod() throws Exception {
-        runtime.start(script(Mode.PROCESS, "sh -c 'trap \"\" TERM; echo $$ >worker.pid; exec sleep 300'; true").build());
+        runtime.start(
+                script(Mode.PROCESS, "sh -c 'trap \"\" TERM; echo $$ >worker.pid; exec sleep 300'; true").build());
         assertThat(isAlive("worker")).isTrue();
         runtime.terminate(attempt);
         runtime.close();
 
-        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.offset(InstantSource.system(), Duration.ofMinutes(6)), machine);
+        runtime = ProcessRuntime.open(directory.resolve("node"),
+                InstantSource.offset(InstantSource.system(), Duration.ofMinutes(6)), machine);
         assertThat(exit().exitCode()).isEqualTo(143);
         assertThat(isAlive("worker")).isFalse();
     }
@@ -188,7 +190,8 @@ class HostProgramsTest {
         String disk = Files.createDirectory(directory.resolve("disk")).toString();
         assertThat(Machine.run(List.of("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk)).exitCode()).isZero();
         try {
-            Launcher launcher = new Launcher(machine.with(machine.isolation(), Cgroups.NONE), new PodDirectories(Path.of(disk)), Optional.empty());
+            Launcher launcher = new Launcher(machine.with(machine.isolation(), Cgroups.NONE),
+                    new PodDirectories(Path.of(disk)), Optional.empty());
             Launch launch = script(mode, "cat /dev/zero >disk/ballast 2>/dev/null; exit 7").build();
             AttemptDirectory files = launcher.prepare(launch);
             assertThat(launcher.spawn(files, launch)).isTrue();
@@ -213,7 +216,8 @@ class HostProgramsTest {
         String printed = Machine.run(List.of("sh", "-c", shell + " \"$0/relay\" exec \"$0\" \"$1\" 2>&1",
                 files.path().toString(), machine.tools().env())).output();
 
-        assertThat(printed.lines()).allMatch(line -> line.contains("=")).containsAll(variables.entrySet().stream().map(Object::toString).toList());
+        assertThat(printed.lines()).allMatch(line -> line.contains("="))
+                .containsAll(variables.entrySet().stream().map(Object::toString).toList());
     }
 
     @Test
