@@ -97,7 +97,7 @@ final class Overview {
                 "guarded", count(workloads, WorkloadRow::guarded), "atRisk", count(workloads, WorkloadRow::atRisk),
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
         overview.put("starting", count(workloads, row -> row.starting(now)));
- overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
+        overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
                 .limit(MAX_NAMESPACES).toList());
         overview.put("orphanedPauses", documents.pausedWorkloads(views).stream().filter(paused -> !paused.exists())
                 .limit(WORKLOADS_PER_PAGE).toList());

@@ -13,7 +13,7 @@ import java.util.Set;
  */
 public record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
     private static final Duration RECENT = Duration.ofHours(1);
- private static final Duration USUAL_START = Duration.ofSeconds(30);
+    private static final Duration USUAL_START = Duration.ofSeconds(30);
     private static final Set<String> FAILED_PHASES = Set.of("Failed", "Refused", "Stalled");
 
     public static WorkloadRow of(WorkloadStatusView workload, Instant now) {
