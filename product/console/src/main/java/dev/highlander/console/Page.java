@@ -60,8 +60,8 @@ final class Page {
 
     /** A main part and its script in the common frame, with the navigation's link to {@code section} marked. */
     private static BufferedResponse page(String main, String script, String section) {
-        String link = "<a href=\"" + section + "\"";
-        String html = text("frame.html").replace(link, link + " aria-current=\"page\"")
+        String link = " href=\"" + section + "\"";
+        String html = text("frame.html").replace(link + ">", link + " aria-current=\"page\">")
                 .replace("<!--script-->", "/" + script).replace("<!--main-->\n", text(main));
         return new BufferedResponse(200, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8), true);
     }

@@ -59,6 +59,11 @@ public final class LogTail implements AutoCloseable {
                 && !output.substring(output.indexOf(' ') + 1).equals("highlander: " + NO_OUTPUT + "\n");
     }
 
+    /** Whether an attempt's stored output only says that its log could not be read. */
+    public static boolean isUnread(Attempt attempt) {
+        return attempt.output().startsWith("highlander: the output is unavailable: ", attempt.output().indexOf(' ') + 1);
+    }
+
     /** Whether an attempt's log is what the kubelet calls the previous one. */
     public static boolean isPrevious(Pod pod, Attempt attempt) {
         return Attempts.current(pod).filter(current -> !current.id().equals(attempt.id())).isPresent();
@@ -66,12 +71,17 @@ public final class LogTail implements AutoCloseable {
 
     /** Waits until the pod can be deleted without losing the log, or for the {@link #TIMEOUT}. */
     public void awaitSecured() {
-        await(attempt.result().hasEnded() ? ended : opened);
+        await(attempt.result().hasEnded() ? ended : opened, TIMEOUT);
     }
 
     /** Waits for the log's end, and returns its excerpt with timestamps. If something is missing, the last line says why. */
     public String finish() {
-        await(ended);
+ return finish(TIMEOUT);
+}
+
+/** The same with another timeout. */
+public String finish(Duration timeout) {
+ await(ended, timeout);
         close();
         synchronized (this) {
             String output = withTerminationMessage(excerpt.text());
@@ -173,9 +183,9 @@ public final class LogTail implements AutoCloseable {
     }
 
     /** A timeout ends the reading, so that a silent node costs it only once. */
-    private void await(CompletableFuture<Void> stage) {
+    private void await(CompletableFuture<Void> stage, Duration timeout) {
         try {
-            stage.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            stage.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
             close();
         } catch (InterruptedException _) {

@@ -33,6 +33,8 @@ final class RunReader {
     private static final Logger log = LoggerFactory.getLogger(RunReader.class);
     /** How long a run waits for its output to reach the history. */
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(10);
+ /** The same where only its output tells whether to report it. */
+ private static final Duration NEEDED_OUTPUT_WAIT = Duration.ofMinutes(2);
     /** How long a Job's status may lag behind its pod's. */
     private static final Duration JOB_LAG = Duration.ofMinutes(1);
 
@@ -48,7 +50,7 @@ final class RunReader {
         versions.keySet().retainAll(keys);
     }
 
-    List<RecordedRun> declared(WorkloadKey key, RunHistory.LastRun last, Instant now) {
+    List<RecordedRun> declared(WorkloadKey key, RunHistory.LastRun last, boolean notifyOnOutput, Instant now) {
         List<RecordedRun> current = store.current(key);
         String version = Notice
                 .digest(last + current.stream().map(run -> run.name() + run.result()).toList().toString());
@@ -67,10 +69,15 @@ final class RunReader {
                     ApiErrors.message(e));
         }
         return withLast(runs, last).stream()
-                .map(run -> behind && isWithin(OUTPUT_WAIT, run.finishedAt(), now)
+                .map(run -> behind && isWithin(outputWait(run, notifyOnOutput), run.finishedAt(), now)
                         ? run.with(RunResult.Running, "", "")
                         : run)
                 .toList();
+    }
+
+    private static Duration outputWait(RecordedRun run, boolean notifyOnOutput) {
+        boolean stored = !run.attempts().isEmpty() && !run.attempts().getLast().output().isEmpty();
+        return notifyOnOutput && run.result() == RunResult.Succeeded && !stored ? NEEDED_OUTPUT_WAIT : OUTPUT_WAIT;
     }
 
     /** An injected CronJob has no history, and no informer selects its Jobs. */

@@ -92,7 +92,7 @@ public final class WorkloadObserver {
             changed = runs.injected(key, object, pods, now).stream()
                     .map(run -> mark.runs().isNew(run) ? withOutput(run, logs) : run).toList();
         } else if (cron) {
-            changed = runs.declared(key, history.lastRun(), now);
+            changed = runs.declared(key, history.lastRun(), notifiesOnOutput(key), now);
         }
         return new Observation(name(key), health(status, pods), cause(status), changed,
                 missed(key, mark, history),
