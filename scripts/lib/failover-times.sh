@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by scripts/three-servers: the time from a power cut until the worker's own log shows it on another server.
 
-time_failovers() { # COMMAND that takes a server, and succeeds when all are ready
+time_failovers() { # COMMAND that takes a server and succeeds when all are ready, [COMMAND before each trial]
   local trials=${TRIALS:-5} trial server lost times=()
   for ((trial = 1; trial <= trials; trial++)); do
+    "${2:-true}"
     server=$(holder)
     await "all servers are ready" "$1" "$server"
     sleep $((15 + RANDOM % 10)) # past a restarted witness's first lease, and at any point between two heartbeats
@@ -25,12 +26,22 @@ nomad_is_whole() { # SERVER
     prints "$1" '/shared/nomad/nomad operator raft list-peers 2>&1 | grep -c " true"' '^3$'
 }
 
+# A new job for each trial, because Nomad takes a job's earlier losses into account.
+submit_to_nomad() {
+  local before
+  before=$(starts worker)
+  if [ "$before" != 0 ]; then
+    shell one "/shared/nomad/nomad job stop -purge -detach worker-$((before - 2))" >/dev/null
+    await "the last worker has stopped" flock --nonblock "$effects/worker.lock" true
+  fi
+  shell one "sed 's/^job \"worker/&-$before/' /shared/nomad/worker.hcl | /shared/nomad/nomad job run -detach -" >/dev/null
+  await "the worker runs" has_started_after worker "$before"
+}
+
 time_nomad() {
   local server
   cp "${NOMAD:?set it to the binary of Nomad}" "$work/shared/nomad/nomad"
   for server in "${servers[@]}"; do shell "$server" 'systemctl enable --quiet --now /shared/nomad/nomad.service'; done
   await "Nomad has three servers" nomad_is_whole one
-  shell one '/shared/nomad/nomad job run -detach /shared/nomad/worker.hcl'
-  await "the worker runs" worker_runs
-  time_failovers nomad_is_whole
+  time_failovers nomad_is_whole submit_to_nomad
 }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.failover;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
@@ -70,7 +71,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 api.openGate(pod);
             }
             case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
-                if (cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
+                // A marker is a container. ServerPlacement keeps a host program off the lost node without one.
+if (!StartClaim.isRequired(pod) && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
                     markNode(marker);
                 }
                 api.forceDeleteGuarded(pod);
