@@ -75,6 +75,14 @@ public final class Controller<K> implements AutoCloseable {
         queue.add(key);
     }
 
+    /**
+     * Call this while reconciling a key that needs no work. If the key has {@linkplain Builder#lowPriority low priority},
+     * the next such key gets its turn.
+     */
+    public void passTurn(K key) {
+        queue.passTurn(key);
+    }
+
     /** Returns a snapshot of the work queue's metrics. */
     public WorkQueue.Metrics metrics() {
         return queue.metrics();

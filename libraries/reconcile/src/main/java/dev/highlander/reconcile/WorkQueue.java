@@ -162,6 +162,16 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
+    /** See {@link Controller#passTurn}. */
+    void passTurn(K key) {
+        lock.lock();
+        try {
+            queue.passTurn(key);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Returns a snapshot of the metrics. */
     public Metrics metrics() {
         lock.lock();

@@ -39,7 +39,9 @@ final class WorkQueueState<K> {
     private final PriorityQueue<Alarm<K>> alarms = new PriorityQueue<>(Comparator
             .comparingLong((Alarm<K> a) -> a.order));
     private final long origin;
-    /** How many other keys were taken in a row while one of low priority waited. */
+    /** The keys of low priority that are being processed ahead of other keys. */
+    private final Set<K> tookTurn = new HashSet<>();
+    /** How many other keys were taken while one of low priority waited, less those that a turn has used up. */
     private int turns;
 
     /**
@@ -137,18 +139,32 @@ final class WorkQueueState<K> {
         if (lowPriorityQueue.isEmpty()) {
             return queue.pollFirst();
         }
-        if (queue.isEmpty() || turns >= TURNS_BEFORE_LOW_PRIORITY) {
+        if (queue.isEmpty()) {
             turns = 0;
             return lowPriorityQueue.removeFirst();
         }
-        turns++;
-        return queue.pollFirst();
+        if (turns < TURNS_BEFORE_LOW_PRIORITY) {
+            turns++;
+            return queue.pollFirst();
+        }
+        turns -= TURNS_BEFORE_LOW_PRIORITY;
+        K key = lowPriorityQueue.removeFirst();
+        tookTurn.add(key);
+        return key;
+    }
+
+    /** See {@link Controller#passTurn}. */
+    void passTurn(K key) {
+        if (tookTurn.remove(key) && !lowPriorityQueue.isEmpty()) {
+            turns += TURNS_BEFORE_LOW_PRIORITY;
+        }
     }
 
     void done(K key) {
         if (!inHand.remove(key)) {
             throw new IllegalStateException(key + " is not being processed; call done() once for each taken key");
         }
+        tookTurn.remove(key);
         Long added = addedWhileProcessing.remove(key);
         if (added != null) {
             enqueue(key);

@@ -19,6 +19,8 @@ import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,17 +32,21 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link KeySource} backed by informers for the config's selections, indexed by slot. If keys are UIDs and the API
  * server supports shard selectors, it sends only this worker's objects. Otherwise they are filtered here.
  */
 final class InformerKeySource implements KeySource {
+    private static final Logger log = LoggerFactory.getLogger(InformerKeySource.class);
     private static final String SLOT = "slot";
     private static final Duration EVICTION_DELAY = Duration.ofMillis(500);
 
     private final Informers informers = new Informers();
     private final List<Source> sources = new ArrayList<>();
+    private final KubernetesClient client;
     private final KeyRule rule;
     private final Consumer<Key> changes;
     private final Consumer<Key> listed;
@@ -51,7 +57,7 @@ final class InformerKeySource implements KeySource {
     private long leftAt;
 
     /** A selection and its informer. */
-    private record Source(Selected selected, Informer<GenericKubernetesResource> objects) {}
+    private record Source(Selected selected, APIResource resource, Informer<GenericKubernetesResource> objects) {}
 
     /** A selection with its parsed label and namespace selectors. */
     private record Selected(int number, String apiVersion, String kind, LabelQuery labels,
@@ -97,6 +103,7 @@ final class InformerKeySource implements KeySource {
     InformerKeySource(KubernetesClient client, ShardConfigSpec config, String namespace, Consumer<Key> changes,
             Consumer<Key> listed,
             TimeSource time) {
+        this.client = client;
         this.time = time;
         this.rule = KeyRule.parse(config.keyBy());
         this.changes = changes;
@@ -136,7 +143,7 @@ final class InformerKeySource implements KeySource {
         if (rule instanceof KeyRule.Uid) {
             source.part(new SlotPart(SlotSet.NONE));
         }
-        return new Source(selected, source.start());
+        return new Source(selected, resource, source.start());
     }
 
     private static LabelQuery query(Optional<Affinity.Selector> selector) {
@@ -231,6 +238,21 @@ final class InformerKeySource implements KeySource {
         Source source = sources.get(key.selection());
         GenericKubernetesResource object = source.objects().get(key.name().toString());
         return object != null && source.selected().has(object) ? source.selected().whole(object) : null;
+    }
+
+    @Override
+    public @Nullable GenericKubernetesResource getLatest(Key key) {
+        Source source = sources.get(key.selection());
+        var objects = client.genericKubernetesResources(
+                ResourceDefinitionContext.fromApiResource(source.selected().apiVersion(), source.resource()));
+        try {
+            return source.resource().getNamespaced()
+                    ? objects.inNamespace(key.name().namespace()).withName(key.name().name()).get()
+                    : objects.withName(key.name().name()).get();
+        } catch (KubernetesClientException e) {
+            log.debug("key={} cannot be read, so its cached state is used", key.name(), e);
+            return get(key);
+        }
     }
 
     @Override

@@ -41,6 +41,11 @@ public interface KeySource extends AutoCloseable {
     @Nullable
     GenericKubernetesResource get(Key key);
 
+    /** Like {@link #get}, but with the writes that have not reached the cache yet, if they can be read. May block. */
+    default @Nullable GenericKubernetesResource getLatest(Key key) {
+        return get(key);
+    }
+
     /** The slot to which an object belongs. */
     int slotOf(GenericKubernetesResource object);
 

@@ -11,6 +11,8 @@ public final class Processors {
     static final Processing NOTHING = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 16, 1, Duration.ofSeconds(30), 10);
 
+    private static final Processor NO_OP = ignored -> {};
+
     private Processors() {}
 
     /**
@@ -25,7 +27,12 @@ public final class Processors {
         if (processing.http().isPresent()) {
             return new HttpProcessor(URI.create(processing.http().get().url()));
         }
-        return processing.java().map(java -> java(java.type())).orElse(ignored -> {});
+        return processing.java().map(java -> java(java.type())).orElse(NO_OP);
+    }
+
+    /** Whether a processor runs none of the user's code in this JVM. */
+    static boolean isBuiltIn(Processor processor) {
+        return processor instanceof ExecProcessor || processor instanceof HttpProcessor || NO_OP.equals(processor);
     }
 
     private static Processor java(String type) {

@@ -74,7 +74,7 @@ final class TaskRunner implements AutoCloseable {
         this.claims = claims;
         this.failures = failures;
         this.journal = journal;
-        this.processor = processor;
+        this.processor = Processors.isBuiltIn(processor) ? processor : new PlatformThreadProcessor(processor);
         this.processing = processing;
         this.leasePrefix = "shard.io/" + configUid + "/";
         this.time = time;
@@ -82,7 +82,7 @@ final class TaskRunner implements AutoCloseable {
         this.load = new LoadMeter(processing.concurrency(), time::nanos);
         this.batches = processing.batch() == 1
                 ? Optional.empty()
-                : Optional.of(new Batches(processor, processing, load, time));
+                : Optional.of(new Batches(this.processor, processing, load, time));
         // One thread blocks for each task of the running batches, and of the batch that is filling.
         int threads = processing.batch() == 1
                 ? processing.concurrency()
@@ -164,33 +164,33 @@ final class TaskRunner implements AutoCloseable {
         KeySource keys = source.orElseThrow();
         GenericKubernetesResource object = keys.get(key);
         if (object == null) {
-            return Outcome.done();
+            return skip(key, Outcome.done());
         }
         int slot = keys.slotOf(object);
         Optional<Permit> asked = tenure.enter(slot);
         if (asked.isEmpty()) {
             // If the slot has moved, the key is emitted again when it returns. If it is still assigned here, the lease
             // could not be renewed, so retry.
-            return tenure.owned().contains(slot) ? Outcome.again(RECHECK_DELAY) : Outcome.done();
+            return skip(key, tenure.owned().contains(slot) ? Outcome.again(RECHECK_DELAY) : Outcome.done());
         }
         boolean claimed = false;
         // Processed versions and failures move with their slot, so they are complete only under its permit.
         try (Permit permit = asked.get()) {
             if (marks.isDone(object.getMetadata())) {
                 failures.remove(key);
-                return Outcome.done();
+                return skip(key, Outcome.done());
             }
             Failure known = failures.get(key);
             Failure history = Failure.of(key, object, slot, known);
             if (known != null && !known.equals(history)) {
                 failures.put(history);
             }
-            if (history.dead() && untilResync(history).map(Duration::isPositive).orElse(true)) {
-                return atResync(history);
+            if (history.dead() && untilRetry(history, object).map(Duration::isPositive).orElse(true)) {
+                return skip(key, atRetry(history, object));
             }
             Duration backoff = remainingBackoff(history);
             if (backoff.isPositive()) {
-                return Outcome.again(backoff);
+                return skip(key, Outcome.again(backoff));
             }
             if (history.suspected() && !alone) {
                 return Outcome.again(Duration.ZERO);
@@ -210,14 +210,19 @@ final class TaskRunner implements AutoCloseable {
         }
     }
 
-    /** Empty without a resync period, and for an object that would kill a worker in each period. */
-    private Optional<Duration> untilResync(Failure deadLetter) {
-        return processing.resyncPeriod().filter(ignored -> !deadLetter.suspected())
-                .map(period -> period.minusMillis(clock.millis() - deadLetter.atMillis()));
+    /** Ends a turn that starts no task, and so does not count towards the share of repeats. */
+    private Outcome skip(Key key, Outcome outcome) {
+        controller.passTurn(key);
+        return outcome;
     }
 
-    private Outcome atResync(Failure deadLetter) {
-        return untilResync(deadLetter).map(left -> Outcome.again(left.isPositive() ? left : Duration.ZERO))
+    private Optional<Duration> untilRetry(Failure deadLetter, GenericKubernetesResource object) {
+        return deadLetter.retryDelay(object.getMetadata(), processing.resyncPeriod())
+                .map(delay -> delay.minusMillis(clock.millis() - deadLetter.atMillis()));
+    }
+
+    private Outcome atRetry(Failure deadLetter, GenericKubernetesResource object) {
+        return untilRetry(deadLetter, object).map(left -> Outcome.again(left.isPositive() ? left : Duration.ZERO))
                 .orElse(Outcome.done());
     }
 
@@ -251,7 +256,7 @@ final class TaskRunner implements AutoCloseable {
                 log.debug("key={} was interrupted by the end of the lease, which costs it no attempt", key.name(), e);
                 return Outcome.again(RECHECK_DELAY);
             }
-            return failed(history, e);
+            return failed(object, history, e);
         }
     }
 
@@ -266,8 +271,12 @@ final class TaskRunner implements AutoCloseable {
         }
     }
 
-    private Outcome failed(Failure history, Throwable error) {
+    private Outcome failed(GenericKubernetesResource object, Failure history, Throwable error) {
         Failure failure = history.failed(describe(error), processing.attempts(), clock.millis());
+        if (failure.dead()) {
+            GenericKubernetesResource latest = source.orElseThrow().getLatest(failure.key());
+            failure = failure.seen(object.getMetadata(), (latest == null ? object : latest).getMetadata());
+        }
         failures.put(failure);
         log.debug("key={} attempt={} failed: {}", failure.name(), failure.attempts(), failure.reason());
         if (!failure.dead()) {
@@ -279,7 +288,7 @@ final class TaskRunner implements AutoCloseable {
             log.warn("key={} is a dead letter after {} attempts: {}", failure.name(), failure.attempts(),
                     failure.reason());
         }
-        return atResync(failure);
+        return atRetry(failure, object);
     }
 
     private String describe(Throwable error) {

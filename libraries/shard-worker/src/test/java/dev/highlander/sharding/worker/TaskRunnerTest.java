@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
@@ -51,6 +53,7 @@ class TaskRunnerTest {
     /** Objects in memory, all of slot 7. */
     private static final class Objects implements KeySource {
         final Map<Key, GenericKubernetesResource> all = new ConcurrentHashMap<>();
+        final Map<Key, GenericKubernetesResource> uncached = new ConcurrentHashMap<>();
 
         Key put(String name, int version) {
             Key key = new Key(0, NamespacedName.of("n", name));
@@ -68,6 +71,11 @@ class TaskRunnerTest {
         @Override
         public @Nullable GenericKubernetesResource get(Key key) {
             return all.get(key);
+        }
+
+        @Override
+        public @Nullable GenericKubernetesResource getLatest(Key key) {
+            return uncached.getOrDefault(key, all.get(key));
         }
 
         @Override
@@ -140,8 +148,6 @@ class TaskRunnerTest {
 
             manual.pass(Duration.ofSeconds(1));
             drain(serial);
-            serial.offer(withGeneration(objects.put("bad", 3), 1));
-            drain(serial);
             assertThat(failures.deadLetterCount()).isEqualTo(1);
 
             serial.offer(withGeneration(objects.put("bad", 4), 2));
@@ -154,7 +160,7 @@ class TaskRunnerTest {
     @Test
     void aDeadLetterThatWasStoredByItsResourceVersionStaysOne() {
         own();
-        failures.put(new Failure(0, "Thing", "n/bad", "9", 7, 2, 0, true, "it is bad", 0));
+        failures.put(new Failure(0, "Thing", "n/bad", "9", 7, 2, 0, true, "it is bad", 0, null));
         try (TaskRunner serial = serial(time)) {
             serial.start(objects);
             serial.offerRepeat(withGeneration(objects.put("bad", 9), 1));
@@ -171,7 +177,7 @@ class TaskRunnerTest {
             serial.offer(objects.put("blocker", 1));
             await().until(() -> tries.size() == 1);
             objects.put("dead", 1);
-            failures.put(new Failure(0, "Thing", "n/dead", "1", 7, 2, 0, true, "", 0));
+            failures.put(new Failure(0, "Thing", "n/dead", "1", 7, 2, 0, true, "", 0, null));
             serial.retry(ShardNames.RETRY_ALL);
             List.of("r1", "r2", "r3", "changed").forEach(name -> serial.offerRepeat(objects.put(name, 1)));
             List.of("changed", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8")
@@ -184,11 +190,136 @@ class TaskRunnerTest {
         }
     }
 
+    @Test
+    void finishedAndDeletedObjectsUseUpNoTurnOfTheMovedWork() {
+        own();
+        try (TaskRunner serial = serial(time)) {
+            serial.start(objects);
+            serial.offer(objects.put("blocker", 1));
+            await().until(() -> tries.size() == 1);
+            Key finished = objects.put("finished", 1);
+            serial.marks().done(requireNonNull(objects.get(finished)).getMetadata(), 7);
+            serial.offerRepeat(finished);
+            serial.offerRepeat(new Key(0, NamespacedName.of("n", "deleted")));
+            List.of("m1", "m2").forEach(name -> serial.offerRepeat(objects.put(name, 1)));
+            List.of("n1", "n2", "n3", "n4", "n5").forEach(name -> serial.offer(objects.put(name, 1)));
+            unblocked.complete(null);
+            await().until(() -> tries.size() == 8);
+            assertThat(tries.stream().map(line -> line.replaceAll(".*/|@.*", "")))
+                    .containsExactly("blocker", "n1", "n2", "n3", "n4", "m1", "n5", "m2");
+        }
+    }
+
+    @Test
+    void aDeadLettersFirstChangeIsTriedAtOnceAndTheNextAfterABackoff() {
+        own();
+        ManualTime manual = new ManualTime();
+        try (TaskRunner serial = serial(manual)) {
+            makeLastAttempt(serial);
+            assertThat(attemptsAfterVersion(serial, 1)).isEqualTo(1);
+            assertThat(attemptsAfterVersion(serial, 2)).isEqualTo(2);
+            assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(2);
+
+            failures.adopt(SlotSet.ALL, failures.release(SlotSet.ALL));
+            manual.pass(Duration.ofSeconds(5));
+            drain(serial);
+            assertThat(tries).contains("Thing/n/bad@3 4");
+            manual.pass(Duration.ofHours(1));
+            assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void theProcessorsStatusWritesEarnNoAttemptEvenIfTheCacheLags() {
+        own();
+        writeDuringAttempt(3, Map.of());
+        try (TaskRunner serial = serial(new ManualTime())) {
+            makeLastAttempt(serial);
+            assertThat(attemptsAfterVersion(serial, 2)).isEqualTo(1);
+            assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(1);
+            assertThat(attemptsAfterVersion(serial, 4)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void anAnnotationThatChangesDuringEveryAttemptEarnsOnlyOneMore() {
+        own();
+        writeDuringAttempt(2, Map.of("note", "first"));
+        try (TaskRunner serial = serial(new ManualTime())) {
+            makeLastAttempt(serial);
+            assertThat(attemptsAfterVersion(serial, 1)).as("while the cache lags").isEqualTo(1);
+            writeDuringAttempt(3, Map.of("note", "second"));
+            assertThat(attemptsAfterVersion(serial, 2)).isEqualTo(2);
+            assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "3, 0"})
+    void aDeadLetterOfUnknownStateGetsAnAttemptUnlessItKillsWorkers(int crashes, long attempts) {
+        own();
+        failures.put(new Failure(0, "Thing", "n/bad", "bad/1", 7, 3, crashes, true, "", Long.MIN_VALUE / 2, null));
+        try (TaskRunner serial = serial(time)) {
+            serial.start(objects);
+            assertThat(attemptsAfterVersion(serial, 2)).isEqualTo(attempts);
+        }
+    }
+
+    /** Makes version 1 of the object "bad" a dead letter, in one attempt. */
+    private void makeLastAttempt(TaskRunner serial) {
+        failures.put(new Failure(0, "Thing", "n/bad", "bad/1", 7, 1, 0, false, "", 0, null));
+        serial.start(objects);
+        assertThat(attemptsAfterVersion(serial, 1)).isEqualTo(1);
+    }
+
+    private long attemptsAfterVersion(TaskRunner serial, int version) {
+        serial.offer(withGeneration(objects.put("bad", version), 1));
+        drain(serial);
+        return serial.counts().failed();
+    }
+
+    private void writeDuringAttempt(int version, Map<String, String> annotations) {
+        Objects server = new Objects();
+        requireNonNull(server.get(server.put("bad", version))).getMetadata().setAnnotations(annotations);
+        objects.uncached.putAll(server.all);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void aUsersCodeRunsOnOnePlatformThreadAndKeepsItsPermitAfterAnInterrupt(int batch) {
+        own();
+        ManualTime manual = new ManualTime();
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1,
+                batch, Duration.ofSeconds(20), 1);
+        try (TaskRunner runner = new TaskRunner(tenure, Claims.NONE, failures, journal, task -> {
+            threads.add(Thread.currentThread());
+            try {
+                Thread.sleep(task.name().endsWith("blocker") ? Long.MAX_VALUE : 0);
+            } finally {
+                process(task);
+                Thread.currentThread().interrupt();
+            }
+        }, settings, "shard", "uid", manual, InstantSource.system())) {
+            runner.start(objects);
+            runner.offer(objects.put("blocker", 1));
+            await().until(() -> threads.size() == 1);
+            manual.pass(Duration.ofSeconds(20));
+            await().until(() -> tries.size() == 1);
+            assertThat(tenure.inWork()).isEqualTo(1);
+
+            unblocked.complete(null);
+            await().until(() -> failures.deadLetterCount() == 1);
+            assertThat(failures.deadLetters().getFirst().reason()).contains("took longer than 20000 ms");
+            drain(runner);
+            assertThat(threads).hasSize(2).containsOnly(threads.getFirst()).noneMatch(Thread::isVirtual);
+        }
+    }
+
     private TaskRunner serial(TimeSource clock) {
         return new TaskRunner(tenure, Claims.NONE, failures, journal, this::process, new Processing(Optional.empty(),
                 Optional.empty(), Optional.empty(), Optional.empty(), 1, 1, Duration.ofSeconds(20), 2), "shard", "uid",
-                clock,
-                InstantSource.system());
+                clock, () -> Instant.EPOCH.plusNanos(clock.nanos()));
     }
 
     private Key withGeneration(Key key, long generation) {
