@@ -53,8 +53,11 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
     /** A statement that makes its session read-only. */
     protected abstract String makeReadOnly();
 
+    /** A statement after which its session may no longer use the leases, like that of a dropped user. */
+    protected abstract String loseAccess();
+
     @Test
-    void onlyABrokenOrReadOnlyConnectionIsDropped() throws Exception {
+    void aConnectionIsKeptAfterATimeoutAndDroppedAfterOtherErrors() throws Exception {
         List<Connection> opened = new CopyOnWriteArrayList<>();
         Epoch epoch = take().epoch();
         try (JdbcLeaseStore store = openOn(recording(opened))) {
@@ -73,6 +76,10 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
             assertThatThrownBy(renew::call).hasCauseInstanceOf(LeaseStoreException.class);
             assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());
             assertThat(first.isClosed()).isTrue();
+
+            execute(opened.getLast(), loseAccess());
+            assertThatThrownBy(renew::call).hasCauseInstanceOf(LeaseStoreException.class);
+            assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());
 
             opened.getLast().close();
             assertThat(renew.call()).isEqualTo(new LeaseAnswer.Renewed());

@@ -2,6 +2,7 @@ package dev.highlander.ownership.internal;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,8 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreConnections implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StoreConnections.class);
-    /** What MySQL and MariaDB report under {@code read_only} and {@code innodb_read_only}, with a general SQL state. */
-    private static final Set<Integer> MYSQL_READ_ONLY = Set.of(1036, 1290, 1836);
+    /** The SQL states of a cancelled statement (57014, 70100), a lock wait (55P03), a late standby (55000) and a deadlock (40001, 40P01). */
+    private static final Set<String> OVERLOAD_STATES = Set.of("57014", "70100", "55P03", "55000", "40001", "40P01");
+    /** MySQL's lock wait and statement timeouts, which have only a general SQL state. */
+    private static final Set<Integer> MYSQL_TIMEOUTS = Set.of(1205, 3024);
 
     /** Something to do on a connection that is in auto-commit mode. */
     @FunctionalInterface
@@ -76,8 +79,8 @@ public final class StoreConnections implements AutoCloseable {
     }
 
     /**
-     * Runs work on a connection. If that is broken or read-only, it is dropped with the idle ones, which may all lead to a former primary.
-     * After any other error it is kept, because an overloaded database may accept no new one.
+     * Runs work on a connection. After a timeout, cancellation, lock wait or deadlock the connection is kept, because an overloaded database may
+     * accept no new one. After any other error it is dropped with the idle ones, which may all have a revoked login or lead to a former primary.
      */
     public <T> T use(Work<T> work) throws SQLException {
         Origin from = origin();
@@ -90,7 +93,7 @@ public final class StoreConnections implements AutoCloseable {
             }
             return work.apply(connection.connection());
         } catch (SQLException e) {
-            unusable = connection != null && isBrokenOrReadOnly(connection.connection(), e);
+            unusable = connection != null && !isUsableAfter(connection.connection(), e);
             throw e;
         } finally {
             if (connection != null) {
@@ -103,18 +106,15 @@ public final class StoreConnections implements AutoCloseable {
         }
     }
 
-    private static boolean isBrokenOrReadOnly(Connection connection, SQLException error) {
-        String state = error.getSQLState();
-        // Class 08 is a connection error, 57P a PostgreSQL server that shuts down, and 25006 a read-only transaction.
-        if (state == null || state.startsWith("08") || state.startsWith("57P") || state.equals("25006")
-                || MYSQL_READ_ONLY.contains(error.getErrorCode())) {
-            return true;
-        }
+    private static boolean isUsableAfter(Connection connection, SQLException error) {
+        boolean overloaded = error instanceof SQLTimeoutException
+                || OVERLOAD_STATES.contains(String.valueOf(error.getSQLState()))
+                || MYSQL_TIMEOUTS.contains(error.getErrorCode());
         try {
-            return connection.isClosed();
+            return overloaded && !connection.isClosed();
         } catch (SQLException e) {
             error.addSuppressed(e);
-            return true;
+            return false;
         }
     }
 

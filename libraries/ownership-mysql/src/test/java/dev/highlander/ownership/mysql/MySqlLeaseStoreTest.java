@@ -97,6 +97,11 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     @Override
+    protected String loseAccess() {
+        return "use information_schema";
+    }
+
+    @Override
     protected String makeReadOnly() {
         return "set session transaction read only";
     }

@@ -66,6 +66,11 @@ class DataSourceContractTest extends JdbcLeaseStoreContract {
     }
 
     @Override
+    protected String loseAccess() {
+        return "set role pg_signal_backend";
+    }
+
+    @Override
     protected String makeReadOnly() {
         return "set session characteristics as transaction read only";
     }
