@@ -207,8 +207,7 @@ public final class OwnershipStores {
 
     /** One group for each tenant. A new log restarts its epochs, so they continue above the cluster's fence. */
     static OwnershipStore raft(HighlanderConfig config, Fence fence, TimeSource time, InstantSource clock) {
-        RaftConfig.Builder builder = RaftSettings.node(config)
-                .requestTimeout(requestTimeout(config, Duration.ofSeconds(1)));
+        RaftConfig.Builder builder = RaftSettings.node(config);
         RaftNode node;
         try {
             node = RaftNode.start(builder.build(), time, clock);
