@@ -14,6 +14,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steps on their way to the database: who asks never blocks, and what is asked while the connections are busy goes together in
@@ -46,6 +47,8 @@ public final class LeaseQueue {
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
     private int waitingSteps;
     private boolean closed;
+    /** When the first call succeeded. A request that was queued before has waited for the first connection. */
+    private volatile @Nullable Long connectedAt;
 
     /** A queue for up to {@code limit} steps; {@code store} begins its messages. */
     public LeaseQueue(String store, TimeSource time, int limit, List<? extends Caller> callers) {
@@ -133,6 +136,12 @@ public final class LeaseQueue {
         return taken;
     }
 
+    private boolean isLate(Pending pending) {
+        long earliest = time.nanos() - pending.timeout;
+        Long connected = connectedAt;
+        return pending.since - earliest < 0 && (connected == null || connected - earliest < 0);
+    }
+
     private record Pending(List<LeaseRequest> steps, long since, long timeout,
             CompletableFuture<List<LeaseAnswer>> answers) {}
 
@@ -162,7 +171,7 @@ public final class LeaseQueue {
             for (List<Pending> taken = take(this); !taken.isEmpty(); taken = take(this)) {
                 List<Pending> fresh = new ArrayList<>(taken.size());
                 for (Pending pending : taken) {
-                    if (time.nanos() - pending.since <= pending.timeout) {
+                    if (!isLate(pending)) {
                         fresh.add(pending);
                     } else {
                         pending.answers.completeExceptionally(new LeaseStoreException(
@@ -189,6 +198,9 @@ public final class LeaseQueue {
                 // Errors too: a worker that died would count as running for ever.
                 batches.forEach(pending -> pending.answers.completeExceptionally(e));
                 return;
+            }
+            if (connectedAt == null) {
+                connectedAt = time.nanos();
             }
             int from = 0;
             for (Pending pending : batches) {

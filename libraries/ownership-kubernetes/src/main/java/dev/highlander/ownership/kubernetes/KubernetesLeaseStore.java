@@ -5,6 +5,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.FirstConnection;
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -97,6 +98,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
     private volatile boolean closed;
     /** Whether the newest batch was answered. */
     private volatile boolean isAnswered = true;
+    private volatile boolean starting = true;
 
     /**
      * Creates a store. It sends no request yet.
@@ -254,7 +256,11 @@ public final class KubernetesLeaseStore implements LeaseStore {
         Sightings.Sighting seen = request instanceof LeaseRequest.Read ? null : sightings.get(name);
         boolean isFresh = false;
         for (int tries = 0; tries < TRIES; tries++) {
-            if (seen == null) {
+            if (seen == null && starting) {
+                seen = lookFirst(request.lease());
+                start = time.nanos();
+                isFresh = true;
+            } else if (seen == null) {
                 seen = look(request.lease(), left(request, start));
                 isFresh = true;
             }
@@ -288,6 +294,15 @@ public final class KubernetesLeaseStore implements LeaseStore {
         }
         sightings.note(written);
         return true;
+    }
+
+    /** An HTTP client connects within its first request, which therefore gets more time. */
+    private Sightings.@Nullable Sighting lookFirst(LeaseName lease) throws InterruptedException {
+        try {
+            return look(lease, options.requestTimeout().plus(FirstConnection.TIMEOUT));
+        } finally {
+            starting = false;
+        }
     }
 
     /** Reads the object; null if there is none. */

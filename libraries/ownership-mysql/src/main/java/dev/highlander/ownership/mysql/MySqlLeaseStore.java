@@ -9,6 +9,7 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.FailoverWait;
+import dev.highlander.ownership.internal.FirstConnection;
 import dev.highlander.ownership.internal.LeaseQueue;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
@@ -143,7 +144,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         return new MySqlLeaseStore(null, new StoreConnections(() -> {
             Properties defaults = new Properties();
             defaults.putAll(login);
-            defaults.setProperty("connectTimeout", Long.toString(TIMEOUT.toMillis()));
+            defaults.setProperty("connectTimeout", Long.toString(FirstConnection.TIMEOUT.toMillis()));
             return driver.connect(url, defaults);
         }, CONNECTIONS, TIMEOUT, ISOLATION), restartWait, time);
     }
@@ -211,14 +212,14 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
 
     private List<LeaseAnswer> call(List<LeaseRequest> requests) {
         calledAt = time.nanos();
-        boolean reused = connections.hasIdle();
+        boolean reconnects = database == null || connections.hasIdle();
         try {
             try {
                 return connections.use(connection -> apply(connection, requests));
             } catch (SQLException e) {
-                // Requests may be repeated, so a connection that died idle (08) or a deadlock (40) is no failure yet.
+                // Requests may be repeated, so retry after a deadlock (40), and if the first connection or an idle one fails (08).
                 String state = String.valueOf(e.getSQLState());
-                if (closed || !((reused && state.startsWith("08")) || state.startsWith("40"))) {
+                if (closed || !((reconnects && state.startsWith("08")) || state.startsWith("40"))) {
                     throw e;
                 }
                 return connections.use(connection -> apply(connection, requests));

@@ -9,14 +9,21 @@ import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens connections to the store's database, and turns its errors into messages. */
 final class LeaseDatabase extends Database {
+    private static final Logger log = LoggerFactory.getLogger(LeaseDatabase.class);
+
     private final PostgresLeaseStoreConfig config;
+    private volatile boolean starting = true;
 
     LeaseDatabase(PostgresLeaseStoreConfig config) {
         super(config.schema(), config.answerTimeout());
@@ -43,9 +50,29 @@ final class LeaseDatabase extends Database {
         }
     }
 
-    /** A new connection, which must be established within the response timeout. */
+    /**
+     * A new connection. While the store starts, it has the login timeout and one retry. Later it must be established within the
+     * response timeout, so that another host is tried while the leases last.
+     */
     Connection connect(Map<String, String> additional) throws SQLException {
-        return source(additional, config.answerTimeout()).getConnection();
+        if (!starting) {
+            return source(additional, config.answerTimeout()).getConnection();
+        }
+        DataSource source = source(additional, Collections.max(List.of(config.loginTimeout(), config.answerTimeout())));
+        try {
+            return source.getConnection();
+        } catch (SQLException e) {
+            if (!SqlErrors.isConnectionFailure(e)) {
+                throw e;
+            }
+            log.debug("store=postgres event=connection-attempt-failed reason=\"{}\"", reason(e));
+            return source.getConnection();
+        }
+    }
+
+    /** Records that a request has been answered. */
+    void started() {
+        starting = false;
     }
 
     /** A connection for a short piece of work: from the application's data source if there is one, or else a new one. */

@@ -7,6 +7,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.LeaseQueue;
+import dev.highlander.ownership.internal.Outage;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,9 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The Go controller can share the table: the two exclude each other, and epochs keep growing.
  *
- * <p>The store connects in the background, and requests fail until it has. It opens
+ * <p>The store connects in the background, and its first requests wait for that attempt and one retry. It opens
  * {@linkplain PostgresLeaseStoreConfig.Builder#connections connections} of its own. On the application's
  * {@linkplain PostgresLeaseStoreConfig#using data source}, points 4 to 6 do not apply: candidates poll, and leases end only by
  * time.
@@ -59,12 +58,12 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     private final Backend backend;
     private final LeaseQueue queue;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** The reasons logged in this outage, without their numbers: each is logged once. */
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final Outage outage;
     private volatile boolean connected;
     private volatile @Nullable String trouble;
 
     private PostgresLeaseStore(PostgresLeaseStoreConfig config, TimeSource time) {
+        outage = new Outage(time);
         database = new LeaseDatabase(config);
         Schema schema = new Schema(database, time);
         Timeline timeline = new Timeline(database, schema, time);
@@ -159,10 +158,10 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         connected = answers;
         trouble = reason;
         if (answers && !before) {
-            logged.clear();
+            outage.end();
             log.info("store=postgres database={} schema={} event=connected", database.config().location(),
                     database.schema());
-        } else if (reason != null && logged.add(reason.replaceAll("[0-9]+", ""))) {
+        } else if (reason != null && outage.failed(reason)) {
             log.warn("store=postgres database={} event=disconnected reason=\"{}\"", database.config().location(),
                     reason);
         }
@@ -172,6 +171,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     private final class Observations implements RetryingCaller.Observer, Backend.Status {
         @Override
         public void answered(List<LeaseRequest> steps, List<LeaseCall.Found> found) {
+            database.started();
             reached();
             for (int i = 0; i < steps.size(); i++) {
                 if (steps.get(i) instanceof LeaseRequest.Acquire acquire && subscriptions.has(acquire.lease())) {

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.internal.FailoverWait;
+import dev.highlander.ownership.internal.FirstConnection;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class PostgresLeaseStoreConfig {
     private final int connections;
     private final Duration answerTimeout;
     private final Duration connectTimeout;
+    private final Duration loginTimeout;
     private final Duration heartbeat;
     private final Duration pollInterval;
     private final boolean sessionWatch;
@@ -39,6 +41,7 @@ public final class PostgresLeaseStoreConfig {
         connections = builder.connections;
         answerTimeout = builder.answerTimeout;
         connectTimeout = builder.connectTimeout;
+        loginTimeout = builder.loginTimeout;
         heartbeat = builder.heartbeat;
         sessionWatch = builder.sessionWatch;
         restartWait = builder.restartWait;
@@ -139,6 +142,10 @@ public final class PostgresLeaseStoreConfig {
         return answerTimeout;
     }
 
+    Duration loginTimeout() {
+        return loginTimeout;
+    }
+
     Duration connectTimeout() {
         return connectTimeout;
     }
@@ -186,6 +193,7 @@ public final class PostgresLeaseStoreConfig {
         private String clusterName = "";
         private int connections = 2;
         private Duration answerTimeout = Duration.ofSeconds(2);
+        private Duration loginTimeout = FirstConnection.TIMEOUT;
         private Duration connectTimeout = Duration.ofSeconds(3);
         private Duration heartbeat = Duration.ofSeconds(5);
         private Duration pollInterval = Duration.ofMillis(500);
@@ -250,9 +258,10 @@ public final class PostgresLeaseStoreConfig {
             return responseTimeout(value);
         }
 
-        /** How long making a connection to one host may take: 1 s to 1 min, in whole seconds; 3 s by default. */
+        /** How long making a connection to one host may take: 1 s to 1 min, in whole seconds. By default it is 3 s, and 4 s for the first login. */
         public Builder connectTimeout(Duration value) {
             connectTimeout = value;
+            loginTimeout = value;
             return this;
         }
 

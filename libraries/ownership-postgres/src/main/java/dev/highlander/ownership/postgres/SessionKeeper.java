@@ -134,7 +134,7 @@ final class SessionKeeper {
                 String ended = serve(session);
                 current = null;
                 if (!isClosed()) {
-                    log.warn("store=postgres database={} event=session-lost reason=\"{}\"",
+                    log.info("store=postgres database={} event=session-lost reason=\"{}\"",
                             database.config().location(),
                             ended);
                 }

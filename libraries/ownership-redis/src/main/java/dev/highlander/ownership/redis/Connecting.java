@@ -11,6 +11,7 @@ import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
+import io.lettuce.core.protocol.RedisHandshakeHandler;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.lettuce.core.resource.NettyCustomizer;
@@ -27,6 +28,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,12 +43,12 @@ final class Connecting {
 
     private Connecting() {}
 
-    /** {@code connecting} is called for each new socket, before anything is sent on it. */
-    static Servers servers(RedisLeaseStoreConfig config, Consumer<Channel> connecting) {
+    /** {@code connecting} is called for each new socket, before anything is sent on it. {@code starting} is true until the store has connected. */
+    static Servers servers(RedisLeaseStoreConfig config, Consumer<Channel> connecting, BooleanSupplier starting) {
         RedisAddress address = config.address();
         // Before any thread is started, since a certificate's file may be refused.
         ClientOptions options = options(config, ClientOptions.builder()).build();
-        ClientResources resources = resources(config, connecting);
+        ClientResources resources = resources(config, connecting, starting);
         return switch (address.kind()) {
             case ALONE -> new OneServer(resources, options, uri(config, address.hosts().getFirst()));
             case SENTINEL -> new OneServer(resources, options, sentinels(config));
@@ -60,7 +62,7 @@ final class Connecting {
         return Delay.fullJitter(Duration.ofMillis(20), Duration.ofSeconds(2), 20, TimeUnit.MILLISECONDS);
     }
 
-    private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting) {
+    private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting, BooleanSupplier starting) {
         Duration silence = config.commandTimeout().multipliedBy(2);
         ClientResources.Builder resources = ClientResources.builder();
         ClientResources application = config.clientResources();
@@ -84,11 +86,21 @@ final class Connecting {
                     @Override
                     public void afterChannelInitialized(Channel channel) {
                         customizer.afterChannelInitialized(channel);
-                        channel.pipeline().addFirst("silence-watch", new SilenceWatch(silence));
+                        watchForSilence(channel, silence, starting);
                         connecting.accept(channel);
                     }
                 })
                 .build();
+    }
+
+    /** A store's first login has its own timeout. Later ones are given up sooner, to find another server while the leases last. */
+    private static void watchForSilence(Channel channel, Duration silence, BooleanSupplier starting) {
+        Runnable watch = () -> channel.pipeline().addFirst("silence-watch", new SilenceWatch(silence));
+        if (starting.getAsBoolean()) {
+            channel.pipeline().get(RedisHandshakeHandler.class).channelInitialized().thenRun(watch);
+        } else {
+            watch.run();
+        }
     }
 
     private static <B extends ClientOptions.Builder> B options(RedisLeaseStoreConfig config, B builder) {
@@ -130,7 +142,7 @@ final class Connecting {
         SslOptions.Builder ssl = application == null
                 ? SslOptions.builder().jdkSslProvider()
                 : application.getSslOptions().mutate();
-        ssl.handshakeTimeout(config.connectTimeout());
+        ssl.handshakeTimeout(config.loginTimeout());
         Path trusted = config.trustedCertificates();
         if (trusted != null) {
             ssl.trustManager(readable("trustedCertificates", trusted).toFile());
@@ -182,7 +194,7 @@ final class Connecting {
 
     private static RedisURI.Builder common(RedisLeaseStoreConfig config, RedisURI.Builder builder,
             @Nullable String user, @Nullable String password, @Nullable RedisCredentialsProvider provider) {
-        builder.withTimeout(config.connectTimeout()).withSsl(config.address().tls());
+        builder.withTimeout(config.loginTimeout()).withSsl(config.address().tls());
         if (config.address().tls()) {
             builder.withVerifyPeer(config.verifyMode());
         }

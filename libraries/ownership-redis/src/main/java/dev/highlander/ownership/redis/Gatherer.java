@@ -65,6 +65,9 @@ final class Gatherer implements AutoCloseable {
         timeout = config.commandTimeout();
         gather = config.gather();
         where = "redis '" + config.address() + "'";
+        // No request times out until the first connection has been made, and the request has had its time on it.
+        sweepArmed = true;
+        link.current().whenComplete((connection, failure) -> startSweeping());
     }
 
     /** One step and the place of its answer. */
@@ -266,6 +269,12 @@ final class Gatherer implements AutoCloseable {
         if (servers.mayBeDemoted() && Causes.isOfReplica(error) && connection.equals(link.now())) {
             // A replica answers, which was the primary or stands where it was.
             demoted.run();
+        }
+    }
+
+    private synchronized void startSweeping() {
+        if (!closed) {
+            time.after(timeout, this::sweep);
         }
     }
 

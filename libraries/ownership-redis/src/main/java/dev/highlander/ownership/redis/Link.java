@@ -1,6 +1,7 @@
 package dev.highlander.ownership.redis;
 
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.Outage;
 import dev.highlander.ownership.time.TimeSource;
 import io.lettuce.core.api.AsyncCloseable;
 import io.lettuce.core.resource.Delay;
@@ -11,7 +12,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection that shall always be there.
@@ -22,13 +22,13 @@ import org.slf4j.LoggerFactory;
  * @param <C> the connection
  */
 final class Link<C extends AsyncCloseable> {
-    private static final Logger log = LoggerFactory.getLogger(Link.class);
-
+    private final Logger log;
     private final String what;
     private final Supplier<? extends CompletionStage<C>> connector;
     private final Consumer<C> opened;
     private final TimeSource time;
     private final Delay backoff;
+    private final Outage outage;
 
     // Guarded by this.
     private CompletableFuture<C> current = new CompletableFuture<>();
@@ -48,17 +48,20 @@ final class Link<C extends AsyncCloseable> {
      * @param opened told of each new connection before anybody else gets it
      * @param time clock for the pauses between attempts
      * @param backoff how long these pauses are
+     * @param log differs for optional connections, so that their warnings can be turned off
      */
     Link(String what, Supplier<? extends CompletionStage<C>> connector, Consumer<C> opened, TimeSource time,
-            Delay backoff) {
+            Delay backoff, Logger log) {
+        this.log = log;
         this.what = what;
         this.connector = connector;
         this.opened = opened;
         this.time = time;
         this.backoff = backoff;
+        this.outage = new Outage(time);
     }
 
-    /** The connection: pending during the first attempt, then complete, or failed while attempts fail. */
+    /** The connection: pending during the first attempt and one retry, then complete, or failed while attempts fail. */
     synchronized CompletionStage<C> current() {
         return current;
     }
@@ -154,6 +157,7 @@ final class Link<C extends AsyncCloseable> {
                 return;
             }
             failures = 0;
+            outage.end();
             if (current.isDone()) {
                 current = new CompletableFuture<>();
             }
@@ -181,6 +185,7 @@ final class Link<C extends AsyncCloseable> {
                 failure);
         CompletableFuture<C> waiting;
         CompletableFuture<Void> done;
+        boolean wasRetry;
         synchronized (this) {
             connecting = false;
             done = settled;
@@ -192,15 +197,19 @@ final class Link<C extends AsyncCloseable> {
             if (current.isDone()) {
                 current = CompletableFuture.failedFuture(reason);
             }
-            failures++;
-            if (failures == 1) {
+            wasRetry = ++failures > 1;
+            if (wasRetry && outage.failed("not connected")) {
                 log.warn("store={} event=not-connected reason='{}' next='trying again until it answers'", what,
                         Causes.text(failure));
+            } else {
+                log.debug("store={} event=connection-attempt-failed", what, failure);
             }
             Duration pause = backoff.createDelay(failures);
             retry = time.after(pause, this::open);
         }
-        waiting.completeExceptionally(reason);
+        if (wasRetry) {
+            waiting.completeExceptionally(reason);
+        }
         done.complete(null);
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Leases in Redis 6.2 or later ({@code storageType: redis}): a single server, Sentinel or Cluster. Thread-safe; never blocks.
@@ -58,17 +59,20 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     private final Gatherer gatherer;
     private final WakeUps wakeUps;
     private final SentinelWatch sentinels;
+    private volatile boolean starting = true;
     private volatile boolean closed;
 
     private RedisLeaseStore(RedisLeaseStoreConfig config, TimeSource time) {
         this.time = time;
-        servers = Connecting.servers(config, this::connecting);
+        servers = Connecting.servers(config, this::connecting, () -> starting);
         promotions = new Promotions(servers, config, time);
         Delay backoff = Connecting.backoff();
         String where = "redis '" + config.address() + "'";
         ServerAdvice advice = new ServerAdvice(where);
-        link = new Link<>(where, servers::connect, connection -> advice.look(servers.info(connection)), time,
-                backoff);
+        link = new Link<>(where, servers::connect, connection -> {
+            starting = false;
+            advice.look(servers.info(connection));
+        }, time, backoff, LoggerFactory.getLogger(Link.class));
         script = new LeaseScript(config);
         gatherer = new Gatherer(link, servers, promotions, ioThreads, script, config, time,
                 this::findPrimary);
@@ -78,7 +82,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
 
     /**
      * Creates a store and connects in the background, so Redis need not be reachable yet. Requests wait for the first
-     * connection attempt.
+     * connection attempt and one retry, before their own timeout begins.
      *
      * @param time the clock for the store's timeouts, not for leases; must outlive the store
      * @throws IllegalArgumentException if a certificate file cannot be read

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.redis;
 
 import dev.highlander.ownership.internal.FailoverWait;
+import dev.highlander.ownership.internal.FirstConnection;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.SslVerifyMode;
@@ -47,6 +48,7 @@ public final class RedisLeaseStoreConfig {
     private final String clusterName;
     private final Duration commandTimeout;
     private final Duration connectTimeout;
+    private final Duration loginTimeout;
     private final Duration gather;
     private final int replicas;
 
@@ -68,6 +70,7 @@ public final class RedisLeaseStoreConfig {
         keyPrefix = from.keyPrefix;
         clusterName = from.clusterName;
         commandTimeout = within("commandTimeout", from.commandTimeout, Duration.ofMillis(10));
+        loginTimeout = from.loginTimeout;
         connectTimeout = within("connectTimeout", from.connectTimeout, Duration.ofMillis(10));
         gather = within("gather", from.gather, Duration.ZERO);
         replicas = from.replicas;
@@ -213,6 +216,10 @@ public final class RedisLeaseStoreConfig {
         return commandTimeout;
     }
 
+    Duration loginTimeout() {
+        return loginTimeout;
+    }
+
     Duration connectTimeout() {
         return connectTimeout;
     }
@@ -267,6 +274,7 @@ public final class RedisLeaseStoreConfig {
         private String keyPrefix = "";
         private String clusterName = "default";
         private Duration commandTimeout = Duration.ofSeconds(1);
+        private Duration loginTimeout = FirstConnection.TIMEOUT;
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration gather = Duration.ofMillis(5);
         private int replicas;
@@ -396,9 +404,10 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** The connect timeout: 10 ms to a minute, 2 s by default. */
+        /** The connect timeout: 10 ms to a minute. By default it is 2 s for the socket, and 4 s with the login. */
         public Builder connectTimeout(Duration value) {
             connectTimeout = value;
+            loginTimeout = value;
             return this;
         }
 

@@ -61,7 +61,7 @@ final class SilenceWatch extends ChannelDuplexHandler {
 
     private void silent(ChannelHandlerContext context) {
         alarm = null;
-        log.warn("server={} event=silent for={} next='a new connection'", context.channel().remoteAddress(), longest);
+        log.info("server={} event=silent for={} next='a new connection'", context.channel().remoteAddress(), longest);
         var ignored = context.close();
     }
 }

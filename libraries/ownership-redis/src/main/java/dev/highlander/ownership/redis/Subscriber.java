@@ -47,7 +47,7 @@ final class Subscriber {
         this.channel = channel;
         this.listener = listener;
         this.time = time;
-        link = new Link<>(what, connector, this::opened, time, Connecting.backoff());
+        link = new Link<>(what, connector, this::opened, time, Connecting.backoff(), log);
     }
 
     void open() {

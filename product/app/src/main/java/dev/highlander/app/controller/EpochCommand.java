@@ -2,7 +2,6 @@ package dev.highlander.app.controller;
 
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.leases.StoreWarmUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
@@ -71,11 +70,9 @@ public final class EpochCommand implements Runnable {
             LeaseName name = lease == null ? SingletonController.lease(config.tenant()) : name(lease);
             try (Closing closing = new Closing()) {
                 SystemTime time = closing.add("time", new SystemTime("epoch-timer"));
-                StoreWarmUp warmUp = new StoreWarmUp(time);
                 LeaseStore leases = closing.add("ownership", OwnershipStores.lookInto(config,
                         () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time,
                         InstantSource.system()));
-                warmUp.await(leases, name);
                 // For a session-bound lease, only the session knows the remaining time, and the holder must be notified
                 // of the repair.
                 LeaseStore store = SessionLeaseStore.over(leases, time, "epoch");

@@ -8,7 +8,6 @@ import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.controller.StorageOptions;
 import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
-import dev.highlander.app.internal.leases.StoreWarmUp;
 import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
@@ -276,7 +275,6 @@ public final class DoctorCommand implements Callable<Integer> {
             report.add("store", Finding.skip("the Lease is in the cluster", "make the cluster reachable first"));
             return;
         }
-        StoreWarmUp warmUp = new StoreWarmUp(time);
         LeaseStore store;
         try {
             store = closing.add("store",
@@ -285,7 +283,6 @@ public final class DoctorCommand implements Callable<Integer> {
             report.add("store", Finding.fail(e.getMessage(), "correct that setting"));
             return;
         }
-        warmUp.await(store, SingletonController.lease(config.tenant()));
         if (config.storageType() == StorageType.DATABASE && !config.databaseUrl().orElseThrow().mysql()) {
             report.run("database", new PostgresServerCheck(OwnershipStores.postgresSettings(config, false)));
         }

@@ -1,24 +1,25 @@
 package dev.highlander.app.guard;
 
+import ch.qos.logback.classic.Level;
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.StorageOptions;
-import dev.highlander.app.internal.leases.StoreWarmUp;
 import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.app.lifecycle.Signals;
 import dev.highlander.guard.internal.lock.ChildGate;
 import dev.highlander.guard.internal.lock.GateProcess;
 import dev.highlander.guard.internal.lock.LockRun;
 import dev.highlander.guard.internal.lock.SupervisedGate;
 import dev.highlander.guard.lease.GuardLease;
+import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.guard.lease.StoreGuardLease;
-import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
@@ -28,7 +29,6 @@ import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.StorageType;
-import dev.highlander.workloads.guard.ClientApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -154,7 +154,7 @@ public final class LockCommand implements Callable<Integer> {
     private HighlanderConfig config() {
         // First, so that --log-level wins.
         if (quiet) {
-            LockLogging.errorsOnly();
+            PlainLog.setLevel(Level.ERROR);
         }
         HighlanderConfig config = options.load(file, storage.given()).config();
         LockLogging.hideStoreWarnings();
@@ -174,19 +174,16 @@ public final class LockCommand implements Callable<Integer> {
 
     private GuardLease lease(LockName lock, HighlanderConfig config, TimeSource time, Closing closing) {
         InstantSource clock = InstantSource.system();
+        ConnectDeadline deadline = new ConnectDeadline(timeout, time);
         if (config.storageType() == StorageType.LEASE) {
-            ClientApi api = new ClientApi(closing.add("client", Clusters.connect(config.cluster(), storage.context())),
+            KubernetesApi api = deadline.applyTo(closing.add("client", Clusters.connect(config.cluster(), storage.context())),
                     leaseDuration.dividedBy(5));
             return new KubernetesGuardLease(new RemoteLeaseObject(api, config.namespace(), lock.inKubernetes()),
                     new LeaseRecord.Candidate(config.id(), "", "", leaseDuration), "", time, clock);
         }
-        StoreWarmUp warmUp = new StoreWarmUp(time);
         LeaseStore store = closing.add("store", OwnershipStores.forGuard(config,
                 () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time, clock));
-        LeaseName stored = lock.inStore(config.tenant());
-        GuardLease lease = new StoreGuardLease(store, stored, config.id(), leaseDuration, time, clock);
-        warmUp.await(store, stored);
-        return lease;
+        return new StoreGuardLease(deadline.applyTo(store), lock.inStore(config.tenant()), config.id(), leaseDuration, time, clock);
     }
 
     private int administer(GuardLease lease) {

@@ -2,7 +2,6 @@ package dev.highlander.app.guard;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import dev.highlander.app.lifecycle.PlainLog;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
@@ -10,23 +9,14 @@ import org.slf4j.LoggerFactory;
 final class LockLogging {
     /** Advice on the server's settings would be repeated with every command. {@code highlander doctor} gives it. */
     private static final String REDIS_ADVICE = "dev.highlander.ownership.redis.ServerAdvice";
-    /** These warn of a failed connection, even if the next attempt succeeds in time. */
+    /** A lock works without subscriptions, as when one sentinel is down. Lettuce warns even if its next attempt succeeds. */
     private static final List<String> CONNECTION_LOGGERS = List.of(
-            "dev.highlander.ownership.redis.Link",
-            "dev.highlander.ownership.redis.SilenceWatch",
-            "io.lettuce.core.protocol.ConnectionWatchdog",
-            "dev.highlander.ownership.postgres.PostgresLeaseStore");
+            "dev.highlander.ownership.redis.Subscriber",
+            "io.lettuce.core.protocol.ConnectionWatchdog");
 
     private LockLogging() {}
 
-    static void errorsOnly() {
-        PlainLog.setLevel(Level.ERROR);
-    }
-
-    /**
-     * Hides Redis's advice. Unless the level is INFO or finer, also hides the connection warnings: if a request for the
-     * lease fails, {@code lock} prints the cause itself.
-     */
+    /** Hides Redis's advice and, unless the level is INFO or finer, the warnings that need not affect the lease. */
     static void hideStoreWarnings() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
             context.getLogger(REDIS_ADVICE).setLevel(Level.ERROR);

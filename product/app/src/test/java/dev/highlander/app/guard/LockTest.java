@@ -251,9 +251,9 @@ class LockTest {
     }
 
     @Test
-    void logLevelInfoShowsConnectionWarnings() throws Exception {
+    void aStoreWarnsOnceItsRetriesFailToo() throws Exception {
         Process _ = shell(
-                "exec highlander lock job --log-level info --redis-addr 127.0.0.1:" + Ports.next() + " -- true");
+                "exec highlander lock job --redis-addr 127.0.0.1:" + Ports.next() + " -- true");
 
         awaitLong().untilAsserted(() -> assertThat(read("log")).contains("event=not-connected"));
     }

@@ -108,7 +108,8 @@ public final class LockRun implements Agent.Listener, AutoCloseable {
         Optional<Integer> gaveUp = Optional.empty();
         Optional<Exit> exit = Optional.empty();
         while (exit.isEmpty()) {
-            Duration pause = agent.step();
+            // Another request to a failing store would only delay the exit.
+            Duration pause = gaveUp.isPresent() && storeFailing ? FIRST_STATUS_POLL : agent.step();
             if (gaveUp.isEmpty() && timedOut(began)) {
                 gaveUp = Optional.of(storeFailing ? options.storeErrorCode : NOT_ACQUIRED);
                 agent.retire();
