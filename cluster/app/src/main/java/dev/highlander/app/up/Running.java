@@ -18,6 +18,8 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -40,6 +44,7 @@ import java.util.function.Supplier;
 /** Everything that {@code up} has started. */
 final class Running implements AutoCloseable {
     static final String STOPPING = "stopping: each program has its grace period to finish; Ctrl-C kills them now";
+    private static final String UPGRADING = "stopping for an upgrade: programs without a lease keep running";
 
     private static final Duration FIRST_PODS = Duration.ofSeconds(30);
     /** The longest that the remaining components are delayed in favour of the first pods. */
@@ -133,7 +138,8 @@ final class Running implements AutoCloseable {
                                     ? OwnershipStores.open(config, () -> client, time, clock)
                                     : OwnershipStores.inCluster(config, client, time, clock)));
             controller = Optional.of(closing.add("controller", RunningController.start(
-                    new RunningController.Place(client, true, store, cluster::trouble), config, time, clock, event -> {
+                    new RunningController.Place(client, true, store, cluster::trouble, !options.storage().isShared()),
+                    config, time, clock, event -> {
                         // A reload is printed by follow().
                         if (!event.reason().startsWith("Configuration")) {
                             events.print(event);
@@ -148,7 +154,19 @@ final class Running implements AutoCloseable {
                     }, events)));
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
-        controller.ifPresent(running -> running.reportMachine(shortages::current));
+
+        controller.ifPresent(running -> running.reportMachine(() -> problems(shortages, cluster)));
+        if (controller.isPresent() && cluster.agent().isPresent()) {
+            RunningController running = controller.get();
+            ClockOffsets clocks = new ClockOffsets(time, clock);
+            running.runOnServer(cluster.nodeName(),
+                    new ServerMaintenance(client, cluster.nodeName(), clocks, running::isPaused));
+            if (options.storage().isShared()) {
+                closing.add("clocks", clocks.watch(client, cluster.nodeName()));
+                running.reportSharedStore(cluster::trouble, clocks::problem);
+            }
+        }
+
         if (controller.isPresent() && options.endpoint().isPresent()) {
             InetAddress address = options.endpoint().get().getAddress();
             PeerServers peers = new PeerServers(client, cluster.nodeName(), address, PeerServers::connects);
@@ -190,13 +208,15 @@ final class Running implements AutoCloseable {
         console.ifPresent(
                 url -> published.add("address", new RunningUp(URI.create(url), file).publish(directory.path())));
         Hints hints = Hints.ofThisProcess();
-        List<String> commands = new ArrayList<>(hints.kubectl(cluster.kubeconfig()));
+        boolean hostOnly = !config.workloads().isEmpty()
+                && controller.filter(RunningController::hasOnlyHostPrograms).isPresent();
+        List<String> commands = new ArrayList<>(hostOnly ? List.of() : hints.kubectl(cluster.kubeconfig()));
         commands.addAll(console.map(url -> hints.console(url, config))
                 .orElseGet(() -> List.of(processes.isPresent()
                         ? "# kill -9 the process that leads, and see another take over"
                         : hints.controller(file, cluster.kubeconfig()))));
         String banner = """
-                Highlander %s: a cluster in one process, and its singletons
+                Highlander %s: %s
 
                   console      %s
                   API server   %s  (Kubernetes 1.32)
@@ -209,6 +229,7 @@ final class Running implements AutoCloseable {
                 %s
                 Ctrl-C stops everything. What happens:
                 """.formatted(Version.text(),
+                hostOnly ? "this server's jobs and workers" : "a cluster in one process, and its singletons",
                 console.or(() -> processes.map(running -> ChildProcesses.aligned(running.table())))
                         .orElse("none, as there is no controller"),
                 cluster.address(),
@@ -217,6 +238,12 @@ final class Running implements AutoCloseable {
                 directory.isTemporary() ? "  (gone when this ends)" : "", workloads(),
                 String.join("\n", commands).indent(2));
         output.release(() -> output.line(banner));
+    }
+
+    private static Map<ServerProblem, String> problems(Shortages shortages, EmbeddedCluster cluster) {
+        Map<ServerProblem, String> problems = new HashMap<>(shortages.current());
+        cluster.lostChanges().ifPresent(cause -> problems.put(ServerProblem.CHANGES_LOST, cause));
+        return problems;
     }
 
     private String workloads() {
@@ -239,18 +266,24 @@ final class Running implements AutoCloseable {
 
     /** Terminates the pods gracefully. Call it before {@link #close}. */
     void stop() throws InterruptedException {
-        stop(new CompletableFuture<>());
+        stop(new CompletableFuture<>(), false);
     }
 
-    /** The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start. */
-    void stop(CompletionStage<?> forced) throws InterruptedException {
+    /**
+     * The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start.
+     *
+     * @param upgrading whether to leave unguarded pods running, for the next process to adopt
+     */
+    void stop(CompletionStage<?> forced, boolean upgrading) throws InterruptedException {
         Optional<NodeAgent> agent = cluster.agent();
         agent.ifPresent(NodeAgent::prepareDrain);
-        output.line(STOPPING);
+        output.line(upgrading ? UPGRADING : STOPPING);
         published.close();
         controller.ifPresent(RunningController::close);
         processes.ifPresent(ChildProcesses::close);
-        if (agent.isPresent()) {
+        if (agent.isPresent() && upgrading) {
+            agent.get().drainOnly(pod -> pod.containers().containsKey(GuardedPod.AGENT), output::line, forced);
+        } else if (agent.isPresent()) {
             agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
         }
     }

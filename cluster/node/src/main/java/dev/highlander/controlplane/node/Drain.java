@@ -26,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,14 +41,14 @@ final class Drain {
 
     private final ContainerRuntime runtime;
     private final Prober prober;
-    private final DrainedAttempts drained;
+    private final AttemptList drained;
     private final Function<PodUid, Optional<Pod>> pods;
     private final PodReconciler reconciler;
     private final TimeSource time;
     private final Consumer<String> progress;
     private final CompletionStage<?> forced;
 
-    Drain(ContainerRuntime runtime, Prober prober, DrainedAttempts drained, Function<PodUid, Optional<Pod>> pods,
+    Drain(ContainerRuntime runtime, Prober prober, AttemptList drained, Function<PodUid, Optional<Pod>> pods,
             PodReconciler reconciler, TimeSource time, Consumer<String> progress, CompletionStage<?> forced) {
         this.runtime = runtime;
         this.prober = prober;
@@ -67,12 +68,14 @@ final class Drain {
         }
     }
 
-    void run(ShutdownGrace grace) throws InterruptedException {
+    void run(Predicate<ObservedPod> selected, ShutdownGrace grace) throws InterruptedException {
         List<Target> all = new ArrayList<>();
         try {
             List<Attempt> attempts = new ArrayList<>();
             for (ObservedPod observed : runtime.list()) {
-                addLiving(observed, all);
+                if (selected.test(observed)) {
+addLiving(observed, all);
+}
                 // What the previous shutdown stopped may not have been reported yet.
                 attempts.addAll(reconciler.interrupted(observed.containers()));
             }

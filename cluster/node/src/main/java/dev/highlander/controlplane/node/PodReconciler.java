@@ -47,6 +47,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
@@ -62,12 +63,13 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
     private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
+    private final Set<Attempt> beforeReboot;
     private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
 
     PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
             ContainerStarter starter,
             RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
-            Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused) {
+            Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused, Set<Attempt> beforeReboot) {
         this.runtime = runtime;
         this.address = address;
         this.hostPorts = hostPorts;
@@ -80,6 +82,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.pods = pods;
         this.pressure = pressure;
         this.excused.addAll(excused);
+        this.beforeReboot = beforeReboot;
     }
 
     /** Notes attempts that the shutdown of this node is about to stop. */
@@ -143,6 +146,13 @@ final class PodReconciler implements Reconciler<PodUid> {
                     grace(pod), clock.instant());
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
+        if (!begun) {
+            Optional<Pod> claimed = StartClaims.claim(pod, work, reports);
+            if (claimed.isEmpty()) {
+                return Outcome.again(AFTER_CONFLICT);
+            }
+            pod = claimed.get();
+        }
         Optional<Refusal> refusal = work.eviction.isPresent()
                 ? work.eviction
                 : begun ? noteEpoch(pod) : refusal(uid, pod, work);
@@ -174,7 +184,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         PodNotices.addTo(plan.status(), pod, runtime, work);
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
-            return Outcome.again(Duration.ofMillis(50)); // conflict: retry with the latest version
+            return Outcome.again(AFTER_CONFLICT);
         }
         if (plan.finished()) {
             return reports.delete(reported.get());
@@ -233,7 +243,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
+                UnsupportedFeatures.of(pod, runtime.lacks()), interrupted(containers), clock.instant(), beforeReboot);
     }
 
     /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */
@@ -272,6 +282,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private Optional<Refusal> refusal(PodUid uid, Pod pod, PodState work) throws IOException {
         if (!work.judged) {
             work.refusal = epochs.admit(pod).or(() -> pressure.apply(pod)).or(() -> Sysctls.refusal(pod))
+                    .or(() -> StartClaims.refusal(pod, work))
                     .or(() -> hostPorts.reserve(uid, pod).map(conflict -> new Refusal("NodePorts",
                             "Pod was rejected: Predicate NodePorts failed: " + conflict)));
             if (work.refusal.isEmpty() && !runtime.runsImages() && !runtime.virtual() && !Sysctls.of(pod).isEmpty()) {

@@ -4,6 +4,7 @@ import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.app.console.ControllerOrders;
+import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.app.internal.notify.Notifications;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Hangup;
@@ -12,9 +13,11 @@ import dev.highlander.app.shards.picture.ShardWatch;
 import dev.highlander.console.Console;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.ServerControl;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
@@ -77,9 +80,16 @@ public final class RunningController implements AutoCloseable {
      * @param alone whether its tenant is the only one in the cluster
      * @param store the lease store; the caller closes it
      * @param trouble a known problem of the cluster; must not block
+     * @param singleServer whether the cluster is one {@code up} with a store of its own
      */
     public record Place(KubernetesClient client, boolean alone, OwnershipStore store,
-            Supplier<Optional<String>> trouble) {}
+            Supplier<Optional<String>> trouble, boolean singleServer) {
+
+        /** In a cluster that may have several machines. */
+        public Place(KubernetesClient client, boolean alone, OwnershipStore store, Supplier<Optional<String>> trouble) {
+            this(client, alone, store, trouble, false);
+        }
+    }
 
     /**
      * Starts the controller and its console. After a failure, it closes the parts that have started.
@@ -113,7 +123,8 @@ public final class RunningController implements AutoCloseable {
         // The console starts after the components that notify it, so this listener is set later.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
         SingletonController controller = closing.add("controller", SingletonController.start(config,
-                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
+                place.alone() || config.allNamespaces(), place.singleServer(), place.client(), place.store(), time,
+                clock, metrics,
                 leadership, () -> changed.get().run(), warnings));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
@@ -235,7 +246,31 @@ public final class RunningController implements AutoCloseable {
     /** Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block. */
     public void reportPeers(Supplier<Optional<String>> problem) {
         view.peerProblem(problem);
-        problems.includePeers(problem);
+        problems.include(ServerProblem.SERVER_UNREACHABLE, problem);
+    }
+
+    /** Names this server in notifications, and lets the console manage the servers. */
+    public void runOnServer(String name, ServerControl servers) {
+        notifications.nameServer(name);
+        view.servers(servers);
+    }
+
+    /** Notifies of an outage of the servers' database, and of differences between their clocks or config files. The suppliers must not block. */
+    public void reportSharedStore(Supplier<Optional<String>> outage, Supplier<Optional<String>> clocks) {
+        notifications.watchDatabase(outage);
+        view.clockProblem(clocks);
+        problems.include(ServerProblem.CLOCK_SKEW, clocks);
+        problems.include(ServerProblem.CONFIG_MISMATCH, view::configMismatch);
+    }
+
+    /** Whether it runs on a server, and no workload is a container. */
+    public boolean hasOnlyHostPrograms() {
+        return view.hostOnlyNamespaces().isPresent();
+    }
+
+    /** Whether a workload is paused, by itself or with its tenant. */
+    public boolean isPaused(WorkloadKey key) {
+        return view.tenantPause().isPresent() || view.workloadPauses().containsKey(WorkloadDetails.name(key));
     }
 
     /** Makes it a witness for guarded workloads, on one of several servers that share a store. */

@@ -2,12 +2,15 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 /** What a notice reports. The names are stored, and are the event types of the JSON format. */
 enum NoticeType {
+    ChangesLost("database lost changes"),
     RunFailed("failed"), RunTimedOut("timed out"), RunMissed("missed a run"), CrashLoop("crash-looping"),
     GaveUp("gave up"), RunStuck("stuck"),
     Unhealthy("unhealthy"), FailoverBlocked("failover blocked"), Failover("failed over"), Reminder("not recovered"),
     Recovered("recovered"), RunSucceeded("succeeded"), Test("test"),
     ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory"),
-    ServerUnreachable("server unreachable");
+    ServerUnreachable("server unreachable"),
+    DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ"),
+    RunOutput("printed output");
 
     final String label;
 
