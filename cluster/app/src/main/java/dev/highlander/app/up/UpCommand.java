@@ -113,6 +113,9 @@ public final class UpCommand implements Callable<Integer> {
     StorageQuotaOption quota = new StorageQuotaOption();
 
     @Mixin
+    LogRetentionOptions logs = new LogRetentionOptions();
+
+    @Mixin
     ServiceRangeOption serviceRange = new ServiceRangeOption();
 
     @Mixin
@@ -189,9 +192,9 @@ public final class UpCommand implements Callable<Integer> {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
-        RuntimeChoice containers = runtime == null && isNewWithHostPrograms(loaded)
+        RuntimeChoice containers = logs.applyTo(runtime == null && isNewWithHostPrograms(loaded)
                 ? podRange.choose(RuntimeKind.PROCESS, services)
-                : requested;
+                : requested, nodes > 0);
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());
@@ -217,7 +220,8 @@ public final class UpCommand implements Callable<Integer> {
                     LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
-                                    sharedStore.replaceKeys, endpoint, noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
+                                    sharedStore.replaceKeys, endpoint,
+                                    noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
                             group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);
