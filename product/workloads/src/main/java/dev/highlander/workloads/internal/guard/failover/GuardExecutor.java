@@ -71,7 +71,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 api.openGate(pod);
             }
             case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
-                // A marker is a container. ServerPlacement keeps a host program off the lost node without one.
+                // ServerPlacement keeps a program with failover off the lost node without a marker.
 if (!StartClaim.isRequired(pod) && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
                     markNode(marker);
                 }
