@@ -144,6 +144,15 @@ final class AgentParts implements AutoCloseable {
         return streams;
     }
 
+    boolean mayRunAny(Predicate<ObservedPod> selected) {
+        try {
+            return runtime.list().stream().filter(ObservedPod::lives).anyMatch(selected);
+        } catch (IOException e) {
+            log.warn("cannot list the runtime's pods: {}", e.toString());
+            return true;
+        }
+    }
+
     void announceShutdown() {
         stopDeciding();
         self.leave();

@@ -93,9 +93,15 @@ public final class NodeAgent implements AutoCloseable {
         close();
     }
 
-    /** Drains only some pods, each within its own grace period. The others keep running, and the node stays ready. */
+    /**
+     * Drains only some pods, each within its own grace period, and leaves the others running. If any is drained, the node
+     * reports its shutdown, so that the replacement goes to another node.
+     */
     public void drainOnly(Predicate<ObservedPod> selected, Consumer<String> progress, CompletionStage<?> forced)
             throws InterruptedException {
+        if (parts.mayRunAny(selected)) {
+            parts.announceShutdown();
+        }
         parts.drain(selected, ShutdownGrace.UNLIMITED, progress, forced);
         close();
     }
