@@ -2,6 +2,7 @@ package dev.highlander.controlplane.store.postgres;
 
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Revision;
+import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.format.Encoder;
 import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
@@ -25,6 +26,9 @@ record RecoveryWriter(LossRecovery recovery, LogTable table, Replica replica, Lo
         Encoder encoder = new Encoder();
         Replica.State state = loaded;
         while (true) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new StoreException("interrupted while recovering from a loss of changes");
+            }
             state = table.replay(line, replica, state);
             Optional<List<Change>> changes = recovery.next(state.root(),
                     new LossRecovery.Loss(seen, known, Duration.ofNanos(clock.getAsLong() - began)));
