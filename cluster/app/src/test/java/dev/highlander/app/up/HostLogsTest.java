@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -53,8 +54,9 @@ class HostLogsTest {
     }
 
     @Test
-    void aRunsWholeLogOutlivesItsPodAndSinceSpansRuns() {
+    void aRunsWholeLogOutlivesItsPodAndTheHistoryAndSinceSpansRuns() {
         String first = run("count", "--set", "LAST=50000");
+        await().atMost(ChildUp.TIMEOUT).until(() -> world.kubectl().batch().v1().jobs().withName(first).get() == null);
         String second = run("count");
         await().atMost(ChildUp.TIMEOUT)
                 .until(() -> world.kubectl().pods().withLabel("app", "count").list().getItems().isEmpty());
@@ -65,6 +67,15 @@ class HostLogsTest {
                 .matches("highlander: run " + first + " .*\n50000\nhighlander: run " + second + " .*\n1\n2\n3\n");
         assertThat(world.cli("logs", "count", "--until", "1h")).isEqualTo(new RunningWorld.Printed(0, "", ""));
         awaitOutput("1\n2\n3\n", "logs", "count", "--attempt", "1");
+
+        // As if a hundred runs had followed.
+        await().atMost(ChildUp.TIMEOUT).untilAsserted(() -> {
+world.kubectl().resources(WorkloadRecord.class).list().getItems().stream()
+                .filter(record -> record.getMetadata().getName().startsWith("runs.cronjob.count."))
+                .forEach(record -> world.kubectl().resource(record).delete());
+        assertThat(world.cli("runs", "count").out()).doesNotContain(first);
+});
+        assertThat(world.cli("logs", "count", "--run", first).out()).hasLineCount(50_000);
     }
 
     @Test
