@@ -70,11 +70,11 @@ class HostLogsTest {
 
         // As if a hundred runs had followed.
         await().atMost(ChildUp.TIMEOUT).untilAsserted(() -> {
-world.kubectl().resources(WorkloadRecord.class).list().getItems().stream()
-                .filter(record -> record.getMetadata().getName().startsWith("runs.cronjob.count."))
-                .forEach(record -> world.kubectl().resource(record).delete());
-        assertThat(world.cli("runs", "count").out()).doesNotContain(first);
-});
+            world.kubectl().resources(WorkloadRecord.class).list().getItems().stream()
+                    .filter(record -> record.getMetadata().getName().startsWith("runs.cronjob.count."))
+                    .forEach(record -> world.kubectl().resource(record).delete());
+            assertThat(world.cli("runs", "count").out()).doesNotContain(first);
+        });
         assertThat(world.cli("logs", "count", "--run", first).out()).hasLineCount(50_000);
     }
 

@@ -61,7 +61,8 @@ public final class LogTail implements AutoCloseable {
 
     /** Whether an attempt's stored output only says that its log could not be read. */
     public static boolean isUnread(Attempt attempt) {
-        return attempt.output().startsWith("highlander: the output is unavailable: ", attempt.output().indexOf(' ') + 1);
+        return attempt.output().startsWith("highlander: the output is unavailable: ",
+                attempt.output().indexOf(' ') + 1);
     }
 
     /** Whether an attempt's log is what the kubelet calls the previous one. */
@@ -76,12 +77,12 @@ public final class LogTail implements AutoCloseable {
 
     /** Waits for the log's end, and returns its excerpt with timestamps. If something is missing, the last line says why. */
     public String finish() {
- return finish(TIMEOUT);
-}
+        return finish(TIMEOUT);
+    }
 
-/** The same with another timeout. */
-public String finish(Duration timeout) {
- await(ended, timeout);
+    /** The same with another timeout. */
+    public String finish(Duration timeout) {
+        await(ended, timeout);
         close();
         synchronized (this) {
             String output = withTerminationMessage(excerpt.text());

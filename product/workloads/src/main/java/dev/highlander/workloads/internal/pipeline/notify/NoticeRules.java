@@ -158,7 +158,11 @@ final class NoticeRules {
         if (LogTail.mayHavePrinted(last)) {
             String job = seen.workload().substring(seen.workload().indexOf('/') + 1);
             output = output.add(Notice.of(NoticeType.RunOutput, seen.workload(), time,
-                    "run " + run.name() + (LogTail.isUnread(last) ? " succeeded, but its output could not be checked" : " succeeded with output") + "; see `highlander logs " + job + " --run " + run.name()
+                    "run " + run.name()
+                            + (LogTail.isUnread(last)
+                                    ? " succeeded, but its output could not be checked"
+                                    : " succeeded with output")
+                            + "; see `highlander logs " + job + " --run " + run.name()
                             + "`",
                     last.output()).on(last.server()));
         }

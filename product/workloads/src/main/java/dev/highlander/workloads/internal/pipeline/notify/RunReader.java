@@ -33,8 +33,8 @@ final class RunReader {
     private static final Logger log = LoggerFactory.getLogger(RunReader.class);
     /** How long a run waits for its output to reach the history. */
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(10);
- /** The same where only its output tells whether to report it. */
- private static final Duration NEEDED_OUTPUT_WAIT = Duration.ofMinutes(2);
+    /** The same where only its output tells whether to report it. */
+    private static final Duration NEEDED_OUTPUT_WAIT = Duration.ofMinutes(2);
     /** How long a Job's status may lag behind its pod's. */
     private static final Duration JOB_LAG = Duration.ofMinutes(1);
 

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 final class PendingRuns {
     /** Twice the time between two reconciliations of an active run. */
     private static final Duration BEFORE_DEADLINE = Duration.ofSeconds(10);
- /** A host program's output may be an alarm, and a busy server's first response takes seconds. No run waits for this. */
- private static final Duration HOST_LOG_TIMEOUT = Duration.ofSeconds(15);
+    /** A host program's output may be an alarm, and a busy server's first response takes seconds. No run waits for this. */
+    private static final Duration HOST_LOG_TIMEOUT = Duration.ofSeconds(15);
 
     private final Scope scope;
     /** The last version of each Job that was seen, by uid. */
@@ -79,7 +79,7 @@ final class PendingRuns {
     /** Waits for the output of an attempt that has ended. */
     String output(Attempt attempt) {
         Duration timeout = attempt.server().isEmpty() ? LogTail.TIMEOUT : HOST_LOG_TIMEOUT;
- return tail(attempt).map(tail -> tail.finish(timeout)).orElseGet(() -> LogTail.note(attempt,
+        return tail(attempt).map(tail -> tail.finish(timeout)).orElseGet(() -> LogTail.note(attempt,
                 "the output is unavailable: its pod was gone before a leader could read the log"));
     }
 
