@@ -23,14 +23,12 @@ final class HttpProcessor implements Processor {
 
     HttpProcessor(URI address) {
         this.address = address;
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5));
-        if (!"https".equalsIgnoreCase(address.getScheme())) {
-            // Without TLS, Java asks for HTTP/2 with an Upgrade header, and servers such as uvicorn then drop the request's body.
-            builder.version(HttpClient.Version.HTTP_1_1);
-            // Parsing a response costs less than handing it to another thread.
-            builder.executor(Runnable::run);
-        }
-        this.client = builder.build();
+        // Without TLS, Java asks for HTTP/2 with an Upgrade header, and servers such as uvicorn then drop the request's body.
+        this.client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5))
+                .version("https".equalsIgnoreCase(address.getScheme())
+                        ? HttpClient.Version.HTTP_2
+                        : HttpClient.Version.HTTP_1_1)
+                .build();
     }
 
     @Override
