@@ -62,7 +62,8 @@ final class Connecting {
         return Delay.fullJitter(Duration.ofMillis(20), Duration.ofSeconds(2), 20, TimeUnit.MILLISECONDS);
     }
 
-    private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting, BooleanSupplier starting) {
+    private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting,
+            BooleanSupplier starting) {
         Duration silence = config.commandTimeout().multipliedBy(2);
         ClientResources.Builder resources = ClientResources.builder();
         ClientResources application = config.clientResources();

@@ -83,7 +83,8 @@ final class PlatformThreadProcessor implements Processor {
 
         void await() throws Exception {
             switch (awaitEnd()) {
-                case null -> {}
+                case null -> {
+                }
                 case Exception e -> throw e;
                 case Error e -> throw e;
                 case Throwable other -> throw new ExecutionException(other);

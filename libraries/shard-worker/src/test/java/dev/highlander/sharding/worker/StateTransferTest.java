@@ -96,7 +96,8 @@ class StateTransferTest {
 
         Failures failures = new Failures();
         IntStream.range(0, 1000).forEach(i -> failures
-                .put(new Failure(0, "Node", "node-" + i, "1", 3, 0, 0, false, "", 0, null).failed("x".repeat(5000), 1, i)));
+                .put(new Failure(0, "Node", "node-" + i, "1", 3, 0, 0, false, "", 0, null).failed("x".repeat(5000), 1,
+                        i)));
         Failures arrived = moved(failures, new Failures());
         assertThat(arrived.deadLetterCount()).isEqualTo(1000);
         assertThat(arrived.deadLetters().getFirst().reason()).hasSize(601);

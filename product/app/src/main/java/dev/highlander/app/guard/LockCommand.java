@@ -176,14 +176,16 @@ public final class LockCommand implements Callable<Integer> {
         InstantSource clock = InstantSource.system();
         ConnectDeadline deadline = new ConnectDeadline(timeout, time);
         if (config.storageType() == StorageType.LEASE) {
-            KubernetesApi api = deadline.applyTo(closing.add("client", Clusters.connect(config.cluster(), storage.context())),
+            KubernetesApi api = deadline.applyTo(
+                    closing.add("client", Clusters.connect(config.cluster(), storage.context())),
                     leaseDuration.dividedBy(5));
             return new KubernetesGuardLease(new RemoteLeaseObject(api, config.namespace(), lock.inKubernetes()),
                     new LeaseRecord.Candidate(config.id(), "", "", leaseDuration), "", time, clock);
         }
         LeaseStore store = closing.add("store", OwnershipStores.forGuard(config,
                 () -> closing.add("client", Clusters.connect(config.cluster(), storage.context())), time, clock));
-        return new StoreGuardLease(deadline.applyTo(store), lock.inStore(config.tenant()), config.id(), leaseDuration, time, clock);
+        return new StoreGuardLease(deadline.applyTo(store), lock.inStore(config.tenant()), config.id(), leaseDuration,
+                time, clock);
     }
 
     private int administer(GuardLease lease) {

@@ -29,8 +29,9 @@ class FirstConnectionTest {
     void theFirstRequestToRedisOutlastsAClosedAndASlowConnection() throws IOException {
         try (SystemTime time = new SystemTime("test");
                 ServerSocket relay = relayTo(RedisServer.shared().port());
-                LeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder("redis://127.0.0.1:" + relay.getLocalPort())
-                        .commandTimeout(REQUEST_TIMEOUT).connectTimeout(CONNECT_TIMEOUT).build(), time)) {
+                LeaseStore store = RedisLeaseStore
+                        .open(RedisLeaseStoreConfig.builder("redis://127.0.0.1:" + relay.getLocalPort())
+                                .commandTimeout(REQUEST_TIMEOUT).connectTimeout(CONNECT_TIMEOUT).build(), time)) {
             assertThat(store.read(LeaseName.of("first"))).succeedsWithin(CONNECT_TIMEOUT);
         }
     }
@@ -39,7 +40,8 @@ class FirstConnectionTest {
     void theFirstRequestToPostgresOutlastsAClosedAndASlowConnection() throws IOException {
         PostgresServer server = PostgresServer.shared();
         try (SystemTime time = new SystemTime("test"); ServerSocket relay = relayTo(server.port())) {
-            String url = "postgres://postgres@127.0.0.1:" + relay.getLocalPort() + "/" + server.emptyDatabase() + "?sslmode=disable";
+            String url = "postgres://postgres@127.0.0.1:" + relay.getLocalPort() + "/" + server.emptyDatabase()
+                    + "?sslmode=disable";
             try (LeaseStore store = PostgresLeaseStore.open(PostgresLeaseStoreConfig.builder(url)
                     .responseTimeout(REQUEST_TIMEOUT).connectTimeout(CONNECT_TIMEOUT).build(), time)) {
                 assertThat(store.read(LeaseName.of("first"))).succeedsWithin(CONNECT_TIMEOUT);

@@ -44,6 +44,7 @@ class RaftQuorumLossTest {
     private final List<RaftMember> members = Stream.of("a", "b", "c")
             .map(id -> new RaftMember(id, "127.0.0.1", Ports.next())).toList();
     private final Map<RaftMember, OwnershipStore> stores = new HashMap<>();
+    private String ttl = "2s";
     @TempDir
     Path folder;
 
@@ -66,6 +67,15 @@ class RaftQuorumLossTest {
 
         assertThat(acquire("new", fence)).isGreaterThan(missed);
         awaitVoters();
+    }
+
+    @Test
+    void theRequestTimeoutGrowsWithTheLease() throws InvalidConfigException {
+        ttl = "30s";
+        start(members.getFirst(), Fence.none());
+
+        RaftPlace place = (RaftPlace) Objects.requireNonNull(stores.get(members.getFirst())).place();
+        assertThat(place.node().config().requestTimeout()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
     }
 
     @AfterEach
@@ -107,7 +117,7 @@ class RaftQuorumLossTest {
                 "--raft-members", members.stream().map(RaftMember::toString).collect(Collectors.joining(",")));
         HighlanderConfig config = ConfigReader
                 .read("test", "workloads: {}",
-                        new ConfigSources(Optional.empty(), Map.of("HIGHLANDER_LEADER_LOCK_TTL", "2s"), flags, "host"))
+                        new ConfigSources(Optional.empty(), Map.of("HIGHLANDER_LEADER_LOCK_TTL", ttl), flags, "host"))
                 .config();
         stores.put(member, OwnershipStores.raft(config, fence, time, InstantSource.system()));
     }
