@@ -144,6 +144,15 @@ final class AgentParts implements AutoCloseable {
         return streams;
     }
 
+    boolean mayRunAny(Predicate<ObservedPod> selected) {
+        try {
+            return runtime.list().stream().filter(ObservedPod::lives).anyMatch(selected);
+        } catch (IOException e) {
+            log.warn("cannot list the runtime's pods: {}", e.toString());
+            return true;
+        }
+    }
+
     void announceShutdown() {
         stopDeciding();
         self.leave();
@@ -151,7 +160,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     /** Stops the selected pods' containers and reports their status. No container starts afterwards. */
-    public void drain(Predicate<ObservedPod> selected, ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
+    public void drain(Predicate<ObservedPod> selected, ShutdownGrace grace, Consumer<String> progress,
+            CompletionStage<?> forced)
             throws InterruptedException {
         stopDeciding();
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(selected, grace);
