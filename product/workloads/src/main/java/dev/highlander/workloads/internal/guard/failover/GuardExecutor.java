@@ -72,7 +72,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             }
             case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
                 // ServerPlacement keeps a program with failover off the lost node without a marker.
-if (!StartClaim.isRequired(pod) && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
+                if (!StartClaim.isRequired(pod)
+                        && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
                     markNode(marker);
                 }
                 api.forceDeleteGuarded(pod);

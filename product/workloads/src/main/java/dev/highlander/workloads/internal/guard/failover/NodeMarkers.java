@@ -125,9 +125,11 @@ public final class NodeMarkers {
     /** Neither a taint nor a preemption may remove a marker. */
     private static PodSpecBuilder spec(GuardTarget target, Pod guarded, String script) {
         // For any pod without that selector, a server with only host programs would take the ports 443 and 53.
-        Map<String, String> nodes = HostProgram.isIn(guarded.getSpec()) ? Map.of(HostProgram.NODE_LABEL, "true") : Map.of();
+        Map<String, String> nodes = HostProgram.isIn(guarded.getSpec())
+                ? Map.of(HostProgram.NODE_LABEL, "true")
+                : Map.of();
         return HelperPods.script(guarded.getSpec(), "marker", script).withNodeSelector(nodes)
-.withTerminationGracePeriodSeconds(1L)
+                .withTerminationGracePeriodSeconds(1L)
                 .withTolerations(Stream.concat(Stream.of("unreachable", "not-ready")
                         .map(taint -> new Toleration("NoExecute", "node.kubernetes.io/" + taint, "Exists", null, null)),
                         guarded.getSpec().getTolerations().stream().filter(own -> own.getTolerationSeconds() == null))
