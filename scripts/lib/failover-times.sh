@@ -26,15 +26,16 @@ nomad_is_whole() { # SERVER
     prints "$1" '/shared/nomad/nomad operator raft list-peers 2>&1 | grep -c " true"' '^3$'
 }
 
-# A new job for each trial, because Nomad takes a job's earlier losses into account.
+# A new job for each trial, so that no earlier loss delays it.
 submit_to_nomad() {
-  local before
+  local before leader
   before=$(starts worker)
   if [ "$before" != 0 ]; then
     shell one "/shared/nomad/nomad job stop -purge -detach worker-$((before - 2))" >/dev/null
     await "the last worker has stopped" flock --nonblock "$effects/worker.lock" true
   fi
-  shell one "sed 's/^job \"worker/&-$before/' /shared/nomad/worker.hcl | /shared/nomad/nomad job run -detach -" >/dev/null
+  leader=$(shell one '/shared/nomad/nomad operator raft list-peers' | awk -F . '/ leader / { print $1 }')
+  shell one "sed 's/^job \"worker/&-$before/' /shared/nomad/worker.hcl | /shared/nomad/nomad job run -detach -var leader=$leader -" >/dev/null
   await "the worker runs" has_started_after worker "$before"
 }
 

@@ -89,7 +89,7 @@ promote_lagging_standby() {
   postgres pg_basebackup --no-sync --checkpoint fast --pgdata "$work/standby"
   await_next_run
   postgres pg_ctl stop --silent --mode immediate
-  rm -r "$work/postgres"
+  rm -r "$work/postgres" "$work"/standby/.s.PGSQL.*.lock
   mv "$work/standby" "$work/postgres"
   start_database
   await "the loss is noticed" prints one 'journalctl -u highlander-up' changes-lost
