@@ -4,7 +4,6 @@ import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.controller.OwnershipStores;
-import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.controller.StorageOptions;
 import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
