@@ -1,8 +1,8 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.internal.LogArchive;
-import dev.highlander.controlplane.node.internal.LogArchiveReader;
 import dev.highlander.controlplane.node.logs.LogOptions;
+import dev.highlander.controlplane.node.logs.internal.LogArchiveReader;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;

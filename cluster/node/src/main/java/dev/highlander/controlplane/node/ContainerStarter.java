@@ -87,7 +87,8 @@ final class ContainerStarter {
                 work.postStart.put(start.attempt(), Optional.empty());
             }
             runtime.start(launch,
-                    runtime.logArchive().flatMap(archive -> archive.folderFor(pod, container, start.attempt())));
+                    runtime.logArchive()
+                            .flatMap(archive -> archive.folderFor(pod, container, start.attempt().number())));
             work.obstacles.remove(container.getName());
             work.limits.put(container.getName(), launch.limits());
             reports.tell(pod, container, "Created", "Created container: " + container.getName());

@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.node.internal;
 
-import dev.highlander.controlplane.node.runtime.Attempt;
-import dev.highlander.controlplane.node.runtime.PodFolders;
+import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The logs of a node's host programs, which outlive their pods: {@code NAMESPACE/KIND/NAME/ATTEMPT/SEGMENT.log}. An attempt writes there from its
- * first line on. {@link LogSweep} deletes segments, and {@link LogArchiveReader} reads them. Thread-safe.
+ * first line on. {@link LogSweep} deletes segments, and {@code LogArchiveReader} reads them. Thread-safe.
  */
 public final class LogArchive implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LogArchive.class);
@@ -60,7 +59,7 @@ public final class LogArchive implements AutoCloseable {
     }
 
     /** The folder for an attempt that is about to start, which its first output creates; empty if its log stays with the pod. */
-    public Optional<Path> folderFor(Pod pod, Container container, Attempt attempt) {
+    public Optional<Path> folderFor(Pod pod, Container container, int attemptNumber) {
         if (sweeper == null || HostProgram.of(pod.getSpec(), container).isEmpty()) {
             return Optional.empty();
         }
@@ -68,8 +67,8 @@ public final class LogArchive implements AutoCloseable {
         Map<String, String> labels = metadata.getLabels();
         String run = metadata.getAnnotations().getOrDefault(ArchivedLog.RUN_ANNOTATION,
                 labels.getOrDefault("job-name", ""));
-        String folder = new ArchivedLog(clock.instant(), run, metadata.getName(), attempt.pod().value(),
-                attempt.number()).folder();
+        String folder = new ArchivedLog(clock.instant(), run, metadata.getName(), metadata.getUid(),
+                attemptNumber).folder();
         if (ArchivedLog.parse(folder).isEmpty()) {
             return Optional.empty();
         }
@@ -79,7 +78,7 @@ public final class LogArchive implements AutoCloseable {
     }
 
     /** A workload's folder; empty if a name is invalid, so that none leads elsewhere. */
-    Optional<Path> workload(String namespace, String kind, String name) {
+    public Optional<Path> workload(String namespace, String kind, String name) {
         if (!Stream.of(namespace, kind, name).allMatch(NAME.asMatchPredicate())) {
             return Optional.empty();
         }
@@ -87,9 +86,14 @@ public final class LogArchive implements AutoCloseable {
     }
 
     /** The names of the attempts' folders in a workload's, oldest first. */
-    static List<String> attempts(Path workload) throws IOException {
-        return PodFolders.names(workload).stream().filter(name -> ArchivedLog.parse(name).isPresent()).sorted()
+    public static List<String> attempts(Path workload) throws IOException {
+        return FileTree.names(workload).stream().filter(name -> ArchivedLog.parse(name).isPresent()).sorted()
                 .toList();
+    }
+
+    /** The time of the newest output that was deleted from a workload's folder; the epoch if there is none. */
+    public static Instant deletedUntil(Path workload) throws IOException {
+        return LogFiles.modified(workload.resolve(LogSweep.DELETED_UNTIL));
     }
 
     /** Notes that a writer has taken more disk space. */

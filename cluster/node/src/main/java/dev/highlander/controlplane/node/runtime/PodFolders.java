@@ -8,13 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -117,12 +115,6 @@ public final class PodFolders {
 
     /** Lists a directory's entries; empty if it does not exist. */
     public static List<String> names(Path directory) throws IOException {
-        List<String> names = new ArrayList<>();
-        try (var entries = Files.newDirectoryStream(directory)) {
-            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
-        } catch (NoSuchFileException | NotDirectoryException _) {
-            return List.of();
-        }
-        return names;
+        return FileTree.names(directory);
     }
 }

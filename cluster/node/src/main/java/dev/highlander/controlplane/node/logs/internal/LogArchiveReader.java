@@ -1,8 +1,10 @@
-package dev.highlander.controlplane.node.internal;
+package dev.highlander.controlplane.node.logs.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.highlander.controlplane.node.PodLogs;
+import dev.highlander.controlplane.node.internal.LogArchive;
+import dev.highlander.controlplane.node.internal.LogFiles;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogStream;
@@ -63,7 +65,7 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
         Instant since = time("since").orElse(Instant.MIN);
         Instant until = time("until").orElse(Instant.MAX);
         long left = number("limit").orElse(Long.MAX_VALUE);
-        StringBuilder lines = new StringBuilder(LogFiles.modified(workload.resolve(LogSweep.DELETED_UNTIL)) + "\n");
+        StringBuilder lines = new StringBuilder(LogArchive.deletedUntil(workload) + "\n");
         for (String name : LogArchive.attempts(workload).reversed()) {
             ArchivedLog log = ArchivedLog.parse(name).orElseThrow();
             if (left > 0 && !log.startedAt().isAfter(until) && matches("run", log.run()) && matches("pod", log.pod())

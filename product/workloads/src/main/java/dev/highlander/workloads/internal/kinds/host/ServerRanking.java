@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.servers;
+package dev.highlander.workloads.internal.kinds.host;
 
 import java.time.Instant;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.servers;
+package dev.highlander.workloads.internal.kinds.host;
 
 import static java.util.Objects.requireNonNullElse;
 
