@@ -30,7 +30,6 @@ import io.fabric8.kubernetes.client.dsl.FieldValidateable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -214,7 +213,7 @@ class ChartTest {
                 .client("system:serviceaccount:checked:" + template(release).getSpec().getServiceAccountName());
         PermissionCheck check = new PermissionCheck(account, loaded(release).config());
 
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(
+        await().untilAsserted(
                 () -> assertThat(check.run()).allMatch(finding -> finding.level() == Finding.Level.OK));
         release.uninstall();
     }

@@ -3,6 +3,7 @@ package dev.highlander.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.ChildProcesses;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.dsl.FieldValidateable;
@@ -83,8 +84,8 @@ class KustomizeTest {
         Path answer = folder.resolve("kustomized.yaml");
         Process process;
         try {
-            process = new ProcessBuilder("kubectl", "kustomize", variant).redirectOutput(answer.toFile())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+            process = ChildProcesses.start(new ProcessBuilder("kubectl", "kustomize", variant).redirectOutput(answer.toFile())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT));
         } catch (IOException e) {
             System.err.println("kubectl is not installed: " + variant + " is tried as it was rendered last");
             return Optional.empty();

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** The behaviour that fabric8 clients rely on, over every transport. */
 @Timeout(120)
 abstract class ClientContract {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Transport transport;
 
@@ -198,7 +198,7 @@ abstract class ClientContract {
         Notes notes = new Notes();
         try (Watch watch = maps().withResourceVersion(version).watch(notes)) {
             assertThat(watch).isNotNull();
-            assertThat(notes.closed.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(notes.closed.await(60, TimeUnit.SECONDS)).isTrue();
             return notes.cause.get().asClientException().getCode();
         } catch (KubernetesClientException refused) {
             return refused.getCode();

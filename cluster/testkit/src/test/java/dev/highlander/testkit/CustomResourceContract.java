@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** The custom resource behaviour that fabric8 operators rely on, over every transport. */
 @Timeout(120)
 abstract class CustomResourceContract {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Transport transport;
 

@@ -111,7 +111,8 @@ class TestTiersTest {
 
     /** The classes with a test outside {@code .ci/run} that these parts do not cover. */
     private List<String> unscheduled(String parts) throws IOException {
-        List<String> words = parts.lines().filter(line -> !line.startsWith("#"))
+        // The parts under load only repeat the integration tier.
+        List<String> words = parts.lines().filter(line -> !line.startsWith("#") && !line.contains(" loaded "))
                 .flatMap(line -> Stream.of(line.split("[ ,]+", -1)).skip(1)).toList();
         List<String> missing = new ArrayList<>();
         for (String file : files) {

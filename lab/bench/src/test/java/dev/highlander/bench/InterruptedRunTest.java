@@ -3,6 +3,7 @@ package dev.highlander.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.bench.election.AtExit;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,10 +25,10 @@ class InterruptedRunTest {
     @Test
     void whatHasBeenMeasuredIsPrintedAndNoTrace() throws Exception {
         Path told = folder.resolve("told");
-        Process process = new ProcessBuilder(
+        Process process = ChildProcesses.start(new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
                 "-Xmx64m", "-cp", System.getProperty("java.class.path"), Endless.class.getName())
-                .redirectError(told.toFile()).start();
+                .redirectError(told.toFile()));
         try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
             assertThat(out.readLine()).isEqualTo("begun");
             // Ctrl-C would be ignored where the tests themselves run in the background of a shell.

@@ -2,6 +2,7 @@ package dev.highlander.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -69,8 +70,8 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
     }
 
     private static boolean run(Path folder, List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).directory(folder.toFile())
-                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        Process process = ChildProcesses.start(new ProcessBuilder(command).directory(folder.toFile())
+                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD));
         if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             return false;
@@ -91,7 +92,7 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
                     .redirectError(errors.toFile());
             program.environment().put("KUBECONFIG", kubeconfig.toString());
             program.environment().put("NAMESPACE", namespace);
-            Process process = program.start();
+            Process process = ChildProcesses.start(program);
             Thread.ofVirtual().start(() -> {
                 try {
                     if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {

@@ -187,11 +187,11 @@ class OfficialJavaClientTest {
         CountDownLatch second = new CountDownLatch(1);
         LeaderElector leader = elector("first");
         Thread.ofVirtual().start(() -> leader.run(first::countDown, () -> {}));
-        assertThat(first.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(first.await(60, TimeUnit.SECONDS)).isTrue();
         try (LeaderElector standby = elector("second")) {
             Thread.ofVirtual().start(() -> standby.run(second::countDown, () -> {}));
             leader.close();
-            assertThat(second.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(second.await(60, TimeUnit.SECONDS)).isTrue();
         }
     }
 

@@ -4,6 +4,7 @@ import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ChildProcesses;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -55,8 +56,8 @@ public final class RunningCluster implements AutoCloseable {
                 "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
                 "dev.highlander.app.Main", "up", "--ephemeral", "--config", configuration.toString(), "--port", "0",
                 "--api-port", "0", "--runtime", "process");
-        return new RunningCluster(new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile()).start(), log);
+        return new RunningCluster(ChildProcesses.start(new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile())), log);
     }
 
     private String said() {

@@ -83,11 +83,11 @@ class ShardedReconcilerTest {
         try (ShardManager _ = ShardManager.start(person,
                 new ManagerSettings("none", List.of(), Duration.ofMillis(200)), ManagerListener.NONE, time,
                 InstantSource.system()); ShardedReconciler _ = start("a")) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> owners().equals(Map.of("a", (long) OBJECTS)));
+            await().until(() -> owners().equals(Map.of("a", (long) OBJECTS)));
             ShardedReconciler second = start("b");
-            await().atMost(Duration.ofSeconds(30)).until(() -> owners().keySet().equals(Set.of("a", "b")));
+            await().until(() -> owners().keySet().equals(Set.of("a", "b")));
             second.close();
-            await().atMost(Duration.ofSeconds(30)).until(() -> owners().equals(Map.of("a", (long) OBJECTS)));
+            await().until(() -> owners().equals(Map.of("a", (long) OBJECTS)));
         }
         ShardConfig made = person.resources(ShardConfig.class).inNamespace("default").withName("maps").get();
         assertThat(made.getSpec().toString()).contains("\"managed\":false", "\"kind\":\"ConfigMap\"");

@@ -2,6 +2,7 @@ package dev.highlander.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -111,10 +112,10 @@ class ExamplesTest {
     /** Runs a program in a process of its own, and gives what it printed apart from the log. */
     private List<String> run(String program) throws Exception {
         compile();
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-classpath",
                 classes + System.getProperty("path.separator") + System.getProperty("java.class.path"), program)
-                .redirectErrorStream(true).start();
+                .redirectErrorStream(true));
         try (var output = process.inputReader()) {
             List<String> lines = output.lines().toList();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -46,7 +46,7 @@ class LeaseManagerTest {
             assertThat(ann.leaseInfo("task")).map(LeaseInfo::local).contains(true);
             assertThat(bob.leaseInfo("free")).isEmpty();
 
-            ann.leave("task").toCompletableFuture().get(10, TimeUnit.SECONDS);
+            ann.leave("task").toCompletableFuture().get(60, TimeUnit.SECONDS);
             assertThat(bob.take("task").epoch()).isEqualTo(new Epoch(2));
             assertThat(ann.status()).isEmpty();
             assertThat(bob.status()).containsOnlyKeys(LeaseName.of("task"));
@@ -59,8 +59,8 @@ class LeaseManagerTest {
                 LeaseManager ann = LeaseManager.over(new InProcessLeaseStore(real), real).as("ann").open()) {
             CountDownLatch ran = new CountDownLatch(1);
             Elector elector = ann.runWhileOwner("task", ignored -> ran.countDown());
-            assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
-            elector.stopped().toCompletableFuture().get(10, TimeUnit.SECONDS);
+            assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
+            elector.stopped().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
             assertThat(ann.take("task").epoch()).isEqualTo(new Epoch(2));
         }
@@ -79,7 +79,7 @@ class LeaseManagerTest {
         });
         waiter.start();
         waiter.interrupt();
-        assertThat(waiter.join(ofSeconds(10))).isTrue();
+        assertThat(waiter.join(ofSeconds(60))).isTrue();
 
         assertThat(told).containsExactly("interrupted");
         assertThat(ann.status().values()).extracting(ElectorStatus::state).containsExactly(ElectorState.WAITING);

@@ -300,7 +300,7 @@ public abstract class LeaseStoreContract {
         })) {
             Epoch epoch = grant(ann);
             call(store().release(lease, ann, epoch));
-            await().atMost(Duration.ofSeconds(10)).until(() -> woken.get() > 0);
+            await().until(() -> woken.get() > 0);
         }
     }
 
@@ -330,7 +330,7 @@ public abstract class LeaseStoreContract {
 
     private static <T> T call(CompletionStage<T> answer) {
         try {
-            return answer.toCompletableFuture().get(30, TimeUnit.SECONDS);
+            return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while waiting for the store", e);

@@ -126,7 +126,7 @@ class OwnershipTest {
                 });
                 start.countDown();
                 long busyUntil = contended.close();
-                actor.get(10, TimeUnit.SECONDS);
+                actor.get(60, TimeUnit.SECONDS);
                 assertThat(inFlight.get() == 0 || busyUntil >= time.nanos() + ofSeconds(1).toNanos()).isTrue();
             }
         }

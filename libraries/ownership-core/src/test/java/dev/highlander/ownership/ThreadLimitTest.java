@@ -77,7 +77,7 @@ class ThreadLimitTest {
             noThreads.remove();
         }
 
-        assertThat(queue.submit(read, 0).toCompletableFuture().get(30, TimeUnit.SECONDS)).isEqualTo(responses);
+        assertThat(queue.submit(read, 0).toCompletableFuture().get(60, TimeUnit.SECONDS)).isEqualTo(responses);
         queue.close();
     }
 

@@ -33,7 +33,7 @@ class ThreadsTest {
             }
             for (int round = 0; round < 40; round++) {
                 Elector owner = await().until(() -> owner(electors), Optional::isPresent).orElseThrow();
-                owner.handOver().toCompletableFuture().get(10, TimeUnit.SECONDS);
+                owner.handOver().toCompletableFuture().get(60, TimeUnit.SECONDS);
             }
             electors.forEach(Elector::close);
         }

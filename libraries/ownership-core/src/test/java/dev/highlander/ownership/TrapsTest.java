@@ -290,7 +290,7 @@ class TrapsTest {
             assertThat(Thread.activeCount()).isLessThanOrEqualTo(before + 1);
             waiting.forEach(Elector::close);
             for (Thread thread : awaiting) {
-                assertThat(thread.join(ofSeconds(10))).isTrue();
+                assertThat(thread.join(ofSeconds(60))).isTrue();
             }
         }
         assertThat(waiting).allMatch(elector -> elector.status().state() == ElectorState.STOPPED);

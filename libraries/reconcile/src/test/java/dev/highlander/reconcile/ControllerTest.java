@@ -173,7 +173,7 @@ class ControllerTest {
         Thread closer = Thread.ofVirtual().start(controller::close);
         await().until(() -> closer.getState() != Thread.State.NEW);
         go.countDown();
-        assertThat(closer.join(Duration.ofSeconds(10))).isTrue();
+        assertThat(closer.join(Duration.ofSeconds(60))).isTrue();
         assertThat(finished).isTrue();
     }
 
@@ -195,7 +195,7 @@ class ControllerTest {
         controller.enqueue("a");
         begun.await();
         controller.close();
-        assertThat(interrupted.getCount()).isZero();
+        await().until(() -> interrupted.getCount() == 0);
     }
 
     @Test

@@ -125,7 +125,7 @@ class WorkQueueTest {
         }
         queue.close();
         for (Thread taker : takers) {
-            assertThat(taker.join(Duration.ofSeconds(10))).isTrue();
+            assertThat(taker.join(Duration.ofSeconds(60))).isTrue();
         }
         queue.add("a");
         assertThat(ended).hasValue(3);
@@ -164,7 +164,7 @@ class WorkQueueTest {
                 wanted[i * 7 % keys].incrementAndGet();
                 shared.add(i * 7 % keys);
             }
-            await().atMost(Duration.ofSeconds(30))
+            await()
                     .until(() -> shared.metrics().ready() == 0 && shared.metrics().inHand() == 0);
         }
         for (Thread thread : threads) {

@@ -11,7 +11,6 @@ import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.testsupport.server.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -49,7 +48,7 @@ class CommitGuardTest {
     void aRunThatHoldsTheOnlyConnectionRenewsItsLeaseAndCommits() {
         application("postgres", (store, ownership) -> {
             long first = ownership.deadline();
-            await().atMost(Duration.ofSeconds(30)).until(() -> ownership.deadline() != first);
+            await().until(() -> ownership.deadline() != first);
         }).withPropertyValues("highlander.ttl=4s").run(context -> context.getBean(Report.class).write());
 
         assertThat(rows()).containsExactly("1");

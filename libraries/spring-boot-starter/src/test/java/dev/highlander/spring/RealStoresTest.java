@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.ownership.LeaseManager;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.PostgresServer;
 import dev.highlander.testsupport.server.RedisServer;
@@ -169,10 +170,10 @@ class RealStoresTest {
     private static URL certificateOfAnotherHost(Path folder) throws Exception {
         Path file = folder.resolve("keys.p12");
         assertThat(
-                new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
+                ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
                         "-alias", "redis", "-keyalg", "EC", "-dname", "CN=elsewhere.example", "-ext", "bc=ca:true",
                         "-keystore", file.toString(),
-                        "-storepass", KEY_PASSWORD).start().waitFor())
+                        "-storepass", KEY_PASSWORD)).waitFor())
                 .isZero();
         KeyStore keys = KeyStore.getInstance(file.toFile(), KEY_PASSWORD.toCharArray());
         Files.writeString(folder.resolve("redis.pem"), pem("CERTIFICATE", keys.getCertificate("redis").getEncoded())

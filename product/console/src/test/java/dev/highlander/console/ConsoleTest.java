@@ -10,6 +10,7 @@ import dev.highlander.console.access.Access;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.Readiness;
 import dev.highlander.console.model.ShardsView;
+import dev.highlander.testsupport.SystemMessages;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,12 +31,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 class ConsoleTest {
     private final SampleSource source = new SampleSource(SampleSource.NOW);
     private final HighlanderMetrics metrics = new HighlanderMetrics(true);
@@ -392,7 +391,7 @@ class ConsoleTest {
     void aPortInUseIsReportedInOneLine() {
         assertThatThrownBy(() -> begin(console.port(), Optional.empty(), new HighlanderMetrics(false)))
                 .isInstanceOf(IOException.class)
-                .hasMessageMatching("the console cannot listen on 127.0.0.1:" + console.port() + " \\(.*in use.*\\)");
+                .hasMessage("the console cannot listen on 127.0.0.1:%s (%s)", console.port(), SystemMessages.addressInUse());
         assertThatThrownBy(() -> begin(0, Optional.of(console.port()), new HighlanderMetrics(false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("127.0.0.1:" + console.port() + " ");

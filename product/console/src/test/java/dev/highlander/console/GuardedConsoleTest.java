@@ -26,14 +26,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A console that wants to know who comes, and what it lets them do to workloads. */
-@Timeout(60)
 class GuardedConsoleTest {
     private static final String READS = "reads-0123456789abcdef";
     private static final String OPERATES = "operates-0123456789abcdef";

@@ -62,7 +62,7 @@ class RightsTest {
             Set<String> seen = ConcurrentHashMap.newKeySet();
             try (ShardManager _ = ShardManager.start(manager, settings, ManagerListener.NONE, time,
                     InstantSource.system())) {
-                await().atMost(Duration.ofSeconds(30)).until(
+                await().until(
                         () -> person.apps().statefulSets().inNamespace("default").withName("keys").get() != null);
                 KubernetesClient own = cluster.client("system:serviceaccount:default:keys", "system:serviceaccounts");
                 Processor noting = task -> seen.add(task.name());
@@ -70,7 +70,7 @@ class RightsTest {
                         new ShardWorker.Place(new Identity("default", "keys", "keys-0", "", ""), config,
                                 config.read(new Problems()).orElseThrow(), Duration.ofSeconds(1)),
                         noting, time, InstantSource.system())) {
-                    await().atMost(Duration.ofSeconds(30)).until(() -> seen.contains("ConfigMap/default/one"));
+                    await().until(() -> seen.contains("ConfigMap/default/one"));
                 }
                 assertThatThrownBy(() -> own.secrets().inNamespace("default").list())
                         .isInstanceOfSatisfying(KubernetesClientException.class,
@@ -119,7 +119,7 @@ class RightsTest {
     }
 
     private static void awaitBalanced(KubernetesClient person, ShardConfig config, List<ShardWorker> workers) {
-        await().atMost(Duration.ofSeconds(50)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             // The test cluster has no StatefulSet controller.
             var set = person.apps().statefulSets().inNamespace("default").withName("keys");
             set.subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
@@ -133,7 +133,7 @@ class RightsTest {
     }
 
     private static ShardWorker worker(TestCluster cluster, ShardConfig config, String name, SystemTime time) {
-        await().atMost(Duration.ofSeconds(30))
+        await()
                 .until(() -> cluster.client().apps().statefulSets().inNamespace("default").withName("keys")
                         .get() != null);
         return ShardWorker.start(cluster.client("system:serviceaccount:default:keys", "system:serviceaccounts"),

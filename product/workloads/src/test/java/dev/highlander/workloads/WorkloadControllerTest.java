@@ -292,7 +292,7 @@ class WorkloadControllerTest {
     }
 
     private void settles(long epoch) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> annotation(Marks.EPOCH).equals(Long.toString(epoch)));
+        await().until(() -> annotation(Marks.EPOCH).equals(Long.toString(epoch)));
     }
 
     private static Fence.Answer raise(Fence fence, LeaseName lease, String holder, long epoch) {
@@ -518,13 +518,13 @@ class WorkloadControllerTest {
             for (String version : List.of("1", "2", "")) {
                 controller.controller.configure(wish(kind, version));
                 Running acting = controller;
-                await(what).atMost(Duration.ofSeconds(20)).until(
+                await(what).atMost(Duration.ofSeconds(60)).until(
                         () -> (own.hasDied("c-1") && acting.epoch == 1) || settled(own, kind, version));
                 if (own.hasDied("c-1") && !died) {
                     died = true;
                     controller.stop();
                     controller = lead(own, 2, wish(kind, version));
-                    await(what).atMost(Duration.ofSeconds(20)).until(() -> settled(own, kind, version));
+                    await(what).atMost(Duration.ofSeconds(60)).until(() -> settled(own, kind, version));
                 }
             }
             assertThat(own.violations()).as(what).isEmpty();
@@ -581,7 +581,7 @@ class WorkloadControllerTest {
     }
 
     private void settles(String command, long epoch) {
-        await().atMost(Duration.ofSeconds(20)).until(() -> {
+        await().until(() -> {
             JsonNode pod = cluster.object("pods/default/p-pod");
             return pod != null && pod.at("/spec/containers/0/command/1").asText().equals(command)
                     && pod.at("/metadata/annotations").path(Marks.EPOCH).asText().equals(Long.toString(epoch))

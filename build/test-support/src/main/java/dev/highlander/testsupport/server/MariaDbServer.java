@@ -2,6 +2,7 @@ package dev.highlander.testsupport.server;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import java.io.IOException;
@@ -23,11 +24,11 @@ public final class MariaDbServer implements AutoCloseable {
         port = Ports.next();
         Path data = Files.createDirectories(folder.resolve("data/shop")).getParent();
         Path log = folder.resolve("server.log");
-        process = new ProcessBuilder(program.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
+        process = ChildProcesses.start(new ProcessBuilder(program.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
                 "--datadir=" + data, "--socket=" + folder.resolve("socket"), "--bind-address=127.0.0.1",
                 "--port=" + port,
                 "--skip-grant-tables", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M")
-                .redirectErrorStream(true).redirectOutput(log.toFile()).start();
+                .redirectErrorStream(true).redirectOutput(log.toFile()));
         await().until(() -> !process.isAlive() || Files.readString(log).contains("ready for connections"));
         if (!process.isAlive()) {
             throw new IOException("MariaDB did not start on port " + port + ":\n" + Files.readString(log));

@@ -2,6 +2,7 @@ package dev.highlander.testsupport.server;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import java.io.IOException;
@@ -42,8 +43,8 @@ public final class PgBouncer implements AutoCloseable {
         if (System.getProperty("user.name").equals("root")) {
             command.add(1, "--user=nobody");
         }
-        process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(folder.resolve("pgbouncer.log").toFile()).start();
+        process = ChildProcesses.start(new ProcessBuilder(command).redirectErrorStream(true)
+                .redirectOutput(folder.resolve("pgbouncer.log").toFile()));
         await().ignoreException(ConnectException.class).until(() -> {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 return socket.isConnected();

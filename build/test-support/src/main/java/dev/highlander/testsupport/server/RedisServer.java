@@ -3,6 +3,7 @@ package dev.highlander.testsupport.server;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tier;
 import io.lettuce.core.RedisClient;
@@ -125,8 +126,8 @@ public final class RedisServer implements AutoCloseable {
     /** Starts it again with the same settings and whatever data its folder holds. */
     public RedisServer start() {
         try {
-            process = new ProcessBuilder(command).redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + port).toFile())).start();
+            process = ChildProcesses.start(new ProcessBuilder(command).redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + port).toFile())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -140,7 +141,7 @@ public final class RedisServer implements AutoCloseable {
         if (running != null) {
             running.destroyForcibly();
             try {
-                running.waitFor(10, TimeUnit.SECONDS);
+                running.waitFor(60, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -190,7 +191,7 @@ public final class RedisServer implements AutoCloseable {
             throw new IllegalStateException("redis-server is not running");
         }
         try {
-            new ProcessBuilder("kill", "-" + name, Long.toString(running.pid())).start().waitFor();
+            ChildProcesses.start(new ProcessBuilder("kill", "-" + name, Long.toString(running.pid()))).waitFor();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -230,9 +231,9 @@ public final class RedisServer implements AutoCloseable {
         }
         for (String candidate : candidates()) {
             try {
-                Process trial = new ProcessBuilder(candidate, "--version").redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-                if (trial.waitFor(10, TimeUnit.SECONDS) && trial.exitValue() == 0) {
+                Process trial = ChildProcesses.start(new ProcessBuilder(candidate, "--version").redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD));
+                if (trial.waitFor(60, TimeUnit.SECONDS) && trial.exitValue() == 0) {
                     executable = Path.of(candidate);
                     return executable;
                 }

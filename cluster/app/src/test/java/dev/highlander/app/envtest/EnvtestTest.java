@@ -8,6 +8,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -148,8 +149,7 @@ class EnvtestTest {
     private void run(String program, String... flags) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(folder.resolve("it's here").resolve(program).toString());
         builder.command().addAll(List.of(flags));
-        processes.add(builder.redirectErrorStream(true).redirectOutput(folder.resolve(program + ".log").toFile())
-                .start());
+        processes.add(ChildProcesses.start(builder.redirectErrorStream(true).redirectOutput(folder.resolve(program + ".log").toFile())));
     }
 
     private static ConditionFactory eventually() {

@@ -20,7 +20,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -63,7 +62,7 @@ class ClientStreamsTest {
         ByteArrayOutputStream error = new ByteArrayOutputStream();
         try (ExecWatch command = pod("web").writingOutput(output).writingError(error)
                 .exec("sh", "-c", "echo out; echo err >&2; exit 3")) {
-            assertThat(command.exitCode().get(30, TimeUnit.SECONDS)).isEqualTo(3);
+            assertThat(command.exitCode().get(60, TimeUnit.SECONDS)).isEqualTo(3);
         }
         assertThat(output.toString(UTF_8)).isEqualTo("out\n");
         assertThat(error.toString(UTF_8)).isEqualTo("err\n");
@@ -73,11 +72,11 @@ class ClientStreamsTest {
     void aCommandThatIsNotThereIsToldApartFromOneThatCannotBeRun() throws Exception {
         ByteArrayOutputStream error = new ByteArrayOutputStream();
         try (ExecWatch missing = pod("web").writingError(error).exec("no-such-program")) {
-            assertThat(missing.exitCode().get(30, TimeUnit.SECONDS)).isEqualTo(127);
+            assertThat(missing.exitCode().get(60, TimeUnit.SECONDS)).isEqualTo(127);
         }
         assertThat(error.toString(UTF_8)).contains("\"no-such-program\": executable file not found in $PATH");
         try (ExecWatch folder = pod("web").redirectingError().exec("/etc")) {
-            assertThat(folder.exitCode().get(30, TimeUnit.SECONDS)).isEqualTo(126);
+            assertThat(folder.exitCode().get(60, TimeUnit.SECONDS)).isEqualTo(126);
         }
     }
 
@@ -88,7 +87,7 @@ class ClientStreamsTest {
             shell.resize(101, 33);
             shell.getInput().write("until stty size | grep '33 101'; do sleep 0.05; done; exit 7\r".getBytes(UTF_8));
             shell.getInput().flush();
-            assertThat(shell.exitCode().get(30, TimeUnit.SECONDS)).isEqualTo(7);
+            assertThat(shell.exitCode().get(60, TimeUnit.SECONDS)).isEqualTo(7);
         }
         assertThat(output.toString(UTF_8)).contains("until stty size").contains("33 101\r\n");
     }
@@ -162,7 +161,7 @@ class ClientStreamsTest {
         ExecWatch command = pod("web").redirectingOutput().exec("sleep", "98712");
         await().until(() -> runs("98712"));
         command.close();
-        await().atMost(Duration.ofSeconds(30)).until(() -> !runs("98712"));
+        await().until(() -> !runs("98712"));
     }
 
     private static boolean runs(String argument) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class GuardProgramTest {
         agent.environment().putAll(Map.of("JAVA_TOOL_OPTIONS", "-XX:+OfTheProgram", "_JAVA_OPTIONS",
                 "-XX:+OfTheProgram", "GUARD_JAVA_OPTS", "-XX:+OfTheAgent"));
 
-        assertThat(agent.redirectErrorStream(true).start().getInputStream()).asString(UTF_8)
+        assertThat(ChildProcesses.start(agent.redirectErrorStream(true)).getInputStream()).asString(UTF_8)
                 .contains("Unrecognized VM option 'OfTheAgent'").doesNotContain("OfTheProgram");
     }
 }

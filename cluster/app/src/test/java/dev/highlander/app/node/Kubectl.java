@@ -2,6 +2,7 @@ package dev.highlander.app.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,7 +36,7 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
     Process start(String... words) throws IOException {
         List<String> all = new ArrayList<>(List.of(Tools.require("kubectl").toString()));
         all.addAll(List.of(words));
-        return builder(all).start();
+        return ChildProcesses.start(builder(all));
     }
 
     Result run(String input, String... words) throws IOException, InterruptedException {
@@ -44,8 +45,8 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
 
     /** Runs kubectl in a terminal of 24 rows and 81 columns, with the given input. */
     Result inTerminal(String words, String typed) throws IOException, InterruptedException {
-        Process terminal = builder(List.of("script", "-qefc",
-                "stty rows 24 cols 81; exec " + Tools.require("kubectl") + " " + words, "/dev/null")).start();
+        Process terminal = ChildProcesses.start(builder(List.of("script", "-qefc",
+                "stty rows 24 cols 81; exec " + Tools.require("kubectl") + " " + words, "/dev/null")));
         return finish(terminal, typed);
     }
 

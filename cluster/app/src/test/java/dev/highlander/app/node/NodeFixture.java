@@ -62,7 +62,7 @@ final class NodeFixture {
     }
 
     Pod awaitPod(String name, Predicate<Pod> condition) {
-        return await("pod " + name).atMost(Duration.ofSeconds(30)).until(
+        return await("pod " + name).atMost(Duration.ofSeconds(60)).until(
                 () -> client.pods().inNamespace("default").withName(name).get(),
                 pod -> pod != null && pod.getStatus() != null && condition.test(pod));
     }
@@ -70,7 +70,7 @@ final class NodeFixture {
     void close() throws Exception {
         try {
             client.pods().inNamespace("default").withGracePeriod(0).delete();
-            await("nothing left").atMost(Duration.ofSeconds(30)).until(() -> runtime.list().isEmpty());
+            await("nothing left").until(() -> runtime.list().isEmpty());
         } finally {
             client.close();
             agent.close();

@@ -18,7 +18,6 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,7 +71,7 @@ class EverydayCommandsTest {
         Files.writeString(folder.resolve("read"), READS);
         Files.writeString(folder.resolve("operate"), OPERATES);
         world = RunningWorld.start(folder, CONFIGURATION.replace("FOLDER", folder.toString()));
-        await().atMost(Duration.ofSeconds(60)).until(() -> isHealthy("beat") && isHealthy("mute"));
+        await().until(() -> isHealthy("beat") && isHealthy("mute"));
     }
 
     private boolean isHealthy(String workload) throws Exception {
@@ -141,18 +140,18 @@ class EverydayCommandsTest {
     void aSuspendedWorkloadsPodGoesAndComesBackWhenItIsResumed() throws Exception {
         StringWriter seen = new StringWriter();
         Thread watcher = aside(seen, "workloads", "mute", "--watch");
-        await().atMost(Duration.ofSeconds(30)).until(() -> seen.toString().contains("Running"));
+        await().until(() -> seen.toString().contains("Running"));
         assertThat(run("suspend", "mute").out).isEqualTo("process default/mute is suspended: its pod ends\n");
-        await().atMost(Duration.ofSeconds(30)).until(() -> json(run("workloads", "mute", "-o", "json")).path("phase")
+        await().until(() -> json(run("workloads", "mute", "-o", "json")).path("phase")
                 .asText().equals("Suspended"));
         assertThat(run("pods").out).doesNotContain("mute-pod");
         CommandResult refused = run("restart", "mute");
         assertThat(refused.code).isEqualTo(1);
         assertThat(refused.err).isEqualTo("highlander: process default/mute is suspended; start it with "
                 + "`highlander resume mute`\n");
-        await().atMost(Duration.ofSeconds(30)).until(() -> seen.toString().contains("Suspended"));
+        await().until(() -> seen.toString().contains("Suspended"));
         assertThat(run("resume", "default/mute").out).isEqualTo("process default/mute is resumed\n");
-        await().atMost(Duration.ofSeconds(30)).until(() -> seen.toString().matches("(?s).*Suspended.*Running.*"));
+        await().until(() -> seen.toString().matches("(?s).*Suspended.*Running.*"));
         watcher.interrupt();
         watcher.join();
         assertThat(seen.toString().lines().findFirst().orElse("")).startsWith("NAMESPACE");
@@ -172,13 +171,13 @@ class EverydayCommandsTest {
         assertThat(run("logs", "beat", "--tail", "1").out).isEqualTo("beat\n");
         StringWriter out = new StringWriter();
         Thread follower = aside(out, "logs", "-f", "--tail", "1", "beat");
-        await().atMost(Duration.ofSeconds(30)).until(() -> out.toString().lines().count() > 2);
+        await().until(() -> out.toString().lines().count() > 2);
         String old = uid();
         assertThat(run("restart", "beat").out)
                 .isEqualTo("process default/beat is restarting: the next pod is created when this one is gone\n");
-        await().atMost(Duration.ofSeconds(60)).until(() -> !uid().isEmpty() && !uid().equals(old));
+        await().until(() -> !uid().isEmpty() && !uid().equals(old));
         long before = out.toString().lines().count();
-        await().atMost(Duration.ofSeconds(30)).until(() -> out.toString().lines().count() > before + 2);
+        await().until(() -> out.toString().lines().count() > before + 2);
         follower.interrupt();
         follower.join();
         assertThat(out.toString().lines()).containsOnly("beat");
@@ -193,9 +192,9 @@ class EverydayCommandsTest {
     void aCronJobRunsWhenItIsTold() {
         CommandResult said = run("run", "report");
         assertThat(said.out).matches("cronjob default/report runs now, as job report-\\w+\n");
-        await().atMost(Duration.ofSeconds(60)).until(() -> run("logs", "report").out.equals("reported\n"));
+        await().until(() -> run("logs", "report").out.equals("reported\n"));
         assertThat(run("run", "beat").err).contains("is not a cron job");
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
+        await().untilAsserted(() -> assertThat(run("describe", "report").out)
                 .containsPattern("report-\\w+ +Succeeded +1 +manual")
                 .containsPattern("Next run: +\\d{4}-01-01 00:00:00")
                 .containsPattern("test +- +Completed").contains("(gap)"));
@@ -218,7 +217,7 @@ class EverydayCommandsTest {
 
     @Test
     void theEventsOfAWorkloadAreItsOwnAndItsPods() {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(run("events", "beat").out).containsPattern("Normal +Started +Pod default/beat-pod")
                     .doesNotContain("mute");
             assertThat(run("events").out).contains("beat-pod", "mute-pod");
@@ -348,7 +347,7 @@ class EverydayCommandsTest {
         CommandResult made = script("create-cronjob-crd.sh", "--name=tidy", "--schedule=*/5 * * * *",
                 "--command=echo \"it's\" \\$HOME `id` # all of it");
         assertThat(made.out).contains("workloadcronjob.highlander.plexobject.io/tidy created");
-        await().atMost(Duration.ofSeconds(30)).until(() -> run("workloads", "tidy").code == 0 && isHealthy("tidy"));
+        await().until(() -> run("workloads", "tidy").code == 0 && isHealthy("tidy"));
         JsonNode spec = new ObjectMapper().valueToTree(world.kubectl()
                 .genericKubernetesResources("highlander.plexobject.io/v1", "WorkloadCronJob").inNamespace("default")
                 .withName("tidy").get().get("spec"));

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.workloads.guard.ClientApi;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import java.io.IOException;
@@ -153,14 +154,14 @@ class GuardTest {
     }
 
     private Process lock(RunningWorld world, List<Process> started, String... more) throws IOException {
-        started.add(new ProcessBuilder(Stream.concat(
+        started.add(ChildProcesses.start(new ProcessBuilder(Stream.concat(
                 Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
                         "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
                         Main.class.getName(), "lock", "job", "--storage-type", "lease",
                         "--kubeconfig", world.kubeconfig().toString()),
                 Stream.of(more)).toList())
                 .directory(Files.createDirectories(folder.resolve("work")).toFile()).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("lock.log").toFile())).start());
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("lock.log").toFile()))));
         return started.getLast();
     }
 

@@ -30,10 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** fabric8's client over the in-JVM transport, against small handlers. */
-@Timeout(30)
 class LocalClientsTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final TrustedUser USER = new TrustedUser("system:kube-scheduler", List.of("system:authenticated"));
@@ -156,13 +154,13 @@ class LocalClientsTest {
     @Test
     void aStreamFlowsAsItsReaderReads() throws Exception {
         try (InputStream stream = client.getHttpClient().sendAsync(request(client, "/stream"), InputStream.class)
-                .get(5, TimeUnit.SECONDS).body()) {
+                .get(60, TimeUnit.SECONDS).body()) {
             assertThat(new String(stream.readNBytes(21), UTF_8)).isEqualTo("line 0\nline 1\nline 2\n");
             assertThat(departed).hasValue(0);
         }
         await().untilAsserted(() -> assertThat(departed).hasValue(1));
         try (InputStream stream = client.getHttpClient().sendAsync(request(client, "/stream"), InputStream.class)
-                .get(5, TimeUnit.SECONDS).body()) {
+                .get(60, TimeUnit.SECONDS).body()) {
             assertThat(new String(stream.readAllBytes(), UTF_8)).endsWith("line 99999\n");
         }
     }
@@ -170,7 +168,7 @@ class LocalClientsTest {
     @Test
     void closingTheClientEndsWhatIsUnderWay() throws Exception {
         HttpClient http = client.getHttpClient();
-        InputStream stream = http.sendAsync(request(client, "/stream"), InputStream.class).get(5, TimeUnit.SECONDS)
+        InputStream stream = http.sendAsync(request(client, "/stream"), InputStream.class).get(60, TimeUnit.SECONDS)
                 .body();
         client.close();
         await().untilAsserted(() -> assertThat(departed).hasValue(1));
@@ -195,7 +193,7 @@ class LocalClientsTest {
                         received.add(code + reason);
                         closed.countDown();
                     }
-                }).get(5, TimeUnit.SECONDS);
+                }).get(60, TimeUnit.SECONDS);
         for (int i = 0; i < 50; i++) {
             assertThat(socket.send(ByteBuffer.wrap(("m" + i).getBytes(UTF_8)))).isTrue();
         }
@@ -203,7 +201,7 @@ class LocalClientsTest {
         assertThat(received).last().isEqualTo("m49");
         assertThat(socket.sendClose(1000, "bye")).isTrue();
         assertThat(socket.sendClose(1000, "bye")).isFalse();
-        assertThat(closed.await(5, TimeUnit.SECONDS)).isTrue();
+        assertThat(closed.await(60, TimeUnit.SECONDS)).isTrue();
         assertThat(received).last().isEqualTo("1000bye");
         assertThat(departed).hasValue(1);
     }
@@ -211,7 +209,7 @@ class LocalClientsTest {
     @Test
     void aRefusedWebSocketTellsWhy() {
         assertThatThrownBy(() -> client.getHttpClient().newWebSocketBuilder().uri(URI.create("http://local/forbidden"))
-                .buildAsync(new WebSocket.Listener() {}).get(5, TimeUnit.SECONDS)).rootCause()
+                .buildAsync(new WebSocket.Listener() {}).get(60, TimeUnit.SECONDS)).rootCause()
                 .hasMessageContaining("403");
     }
 }

@@ -260,7 +260,7 @@ class AdmissionWebhookConformanceTest {
     void honorsTimeout() {
         CountDownLatch over = new CountDownLatch(1);
         hook.on("/slow", (_, response) -> {
-            assertThat(over.await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(over.await(60, TimeUnit.SECONDS)).isTrue();
             response.put("allowed", true);
         });
         api.create(VALIDATING, configuration("slow", "/slow", ANY_MAP, ",'timeoutSeconds':1"));

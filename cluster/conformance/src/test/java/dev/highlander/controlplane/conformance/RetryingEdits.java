@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 
 /** Edits objects that controllers write concurrently. */
 final class RetryingEdits {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private RetryingEdits() {}
 

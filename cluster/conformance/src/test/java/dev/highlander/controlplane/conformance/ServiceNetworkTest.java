@@ -16,7 +16,9 @@ import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.SystemMessages;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -65,7 +67,7 @@ class ServiceNetworkTest {
     static void start(@TempDir Path directory) throws Exception {
         Tools.require("curl");
         // Simulate a stale route left by a killed process.
-        new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72").start()
+        ChildProcesses.start(new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72"))
                 .waitFor();
         time = new SystemTime("service-network-test");
         api = TestCluster.start(CLUSTER);
@@ -162,7 +164,7 @@ class ServiceNetworkTest {
         String address = nobody.getSpec().getClusterIP();
         eventuallyIgnoringExceptions(() -> assertThat(routes()).contains("local " + address + " "));
         assertThatThrownBy(() -> new Socket(address, 80).close())
-                .isInstanceOf(ConnectException.class).hasMessageContaining("refused");
+                .isInstanceOf(ConnectException.class).hasMessageContaining(SystemMessages.connectionRefused());
         client.services().inNamespace("default").withName("nobody").delete();
         eventuallyIgnoringExceptions(() -> assertThat(routes()).doesNotContain("local " + address + " "));
     }
@@ -194,7 +196,7 @@ class ServiceNetworkTest {
     }
 
     private static String routes() throws IOException {
-        Process ip = new ProcessBuilder("ip", "-4", "route", "show", "table", "local").start();
+        Process ip = ChildProcesses.start(new ProcessBuilder("ip", "-4", "route", "show", "table", "local"));
         return new String(ip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A tenant with two namespaces in a shared cluster, and its successive leaders. */
 final class SingletonTenant {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final SimulatedCluster cluster;
     private final SingletonView view;

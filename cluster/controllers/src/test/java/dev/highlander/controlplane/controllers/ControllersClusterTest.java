@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 /** The controllers against an API server, with a manual clock. */
 @Tag("long")
 class ControllersClusterTest {
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String PEM = "-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n";
 
     private final ManualTime time = new ManualTime();

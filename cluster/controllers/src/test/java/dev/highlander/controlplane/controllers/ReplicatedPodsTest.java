@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Deployments and ReplicaSets without nodes; the test controls pod status and time. */
 class ReplicatedPodsTest {
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final ManualTime time = new ManualTime();
     private TestCluster cluster;

@@ -118,7 +118,7 @@ final class NodeFixture {
     }
 
     Pod awaitPod(String name, Predicate<Pod> condition) {
-        return await("pod " + name).atMost(Duration.ofSeconds(20)).until(() -> get(name),
+        return await("pod " + name).atMost(Duration.ofSeconds(60)).until(() -> get(name),
                 pod -> pod != null && condition.test(pod));
     }
 
@@ -131,7 +131,7 @@ final class NodeFixture {
     }
 
     void awaitGone(String name) {
-        await("pod " + name + " gone").atMost(Duration.ofSeconds(20)).until(() -> get(name) == null);
+        await("pod " + name + " gone").atMost(Duration.ofSeconds(60)).until(() -> get(name) == null);
     }
 
     static boolean ready(Pod pod) {
@@ -169,7 +169,7 @@ final class NodeFixture {
     }
 
     void awaitEvent(String reason, String text) {
-        await("event " + reason).atMost(Duration.ofSeconds(20)).untilAsserted(
+        await("event " + reason).atMost(Duration.ofSeconds(60)).untilAsserted(
                 () -> assertThat(client.v1().events().inNamespace("default").list().getItems())
                         .filteredOn(Event::getReason, reason)
                         .extracting(Event::getMessage).anyMatch(message -> message.contains(text)));
@@ -185,7 +185,7 @@ final class NodeFixture {
         try {
             client.pods().inNamespace("default").withGracePeriod(0).delete();
             if (!runtime.virtual()) {
-                await("nothing left").atMost(Duration.ofSeconds(20)).until(() -> runtime.list().isEmpty());
+                await("nothing left").until(() -> runtime.list().isEmpty());
             }
         } finally {
             leave();

@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -66,7 +65,7 @@ abstract class PodFeaturesContract {
         assertThat(directory.resolve("cache/file")).hasContent("x");
 
         world().client.resource(pod).delete();
-        await().atMost(Duration.ofSeconds(20)).until(() -> !Files.exists(directory));
+        await().until(() -> !Files.exists(directory));
     }
 
     @Test
@@ -107,7 +106,7 @@ abstract class PodFeaturesContract {
     }
 
     private static void awaitResponse(String address, int port, String expected) {
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
+        await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> {
             try (Socket socket = new Socket(InetAddress.getByName(address), port)) {
                 assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                         .isEqualTo(expected);

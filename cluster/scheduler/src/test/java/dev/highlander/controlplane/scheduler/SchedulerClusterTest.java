@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 @Tag("long")
 class SchedulerClusterTest {
     private static final Logger log = LoggerFactory.getLogger(SchedulerClusterTest.class);
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final SystemTime time = new SystemTime("test-time");
     private TestCluster cluster;

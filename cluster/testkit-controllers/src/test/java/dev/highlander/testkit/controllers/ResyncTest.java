@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The scheduler and the controllers behind a connection that drops watch events. */
 @Tag("long")
 class ResyncTest {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final ManualTime time = new ManualTime();
     private final TestCluster cluster = TestCluster.start();

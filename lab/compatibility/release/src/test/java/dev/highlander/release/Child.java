@@ -3,6 +3,7 @@ package dev.highlander.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,7 @@ final class Child implements AutoCloseable {
     }
 
     static Child start(ProcessBuilder builder, Path log) throws IOException {
-        return new Child(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+        return new Child(ChildProcesses.start(builder.redirectErrorStream(true).redirectOutput(log.toFile())), log);
     }
 
     String output() {

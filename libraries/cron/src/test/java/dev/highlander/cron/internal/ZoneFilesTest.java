@@ -3,6 +3,7 @@ package dev.highlander.cron.internal;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ class ZoneFilesTest {
     private static String run(String program, List<String> arguments) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(program).redirectErrorStream(true);
         builder.command().addAll(arguments);
-        Process process = builder.start();
+        Process process = ChildProcesses.start(builder);
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;

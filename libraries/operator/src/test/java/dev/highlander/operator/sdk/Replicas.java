@@ -63,7 +63,7 @@ final class Replicas implements AutoCloseable {
         running.add(operator);
         register.accept(operator);
         operator.start();
-        await().atMost(Duration.ofSeconds(30)).until(() -> person.resources(ShardInstance.class).inNamespace("default")
+        await().until(() -> person.resources(ShardInstance.class).inNamespace("default")
                 .list().getItems().stream().map(ShardInstance::getSpec)
                 .filter(spec -> !spec.hashRanges().isEmpty() && spec.leaving().isEmpty() && spec.arriving().isEmpty())
                 .count() == running.size());

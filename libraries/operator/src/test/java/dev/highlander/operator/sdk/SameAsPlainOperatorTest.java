@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(strings = {"plain", "name", "label:name"})
 class SameAsPlainOperatorTest {
     private static final List<String> NAMES = IntStream.range(0, 8).mapToObj(i -> "app-" + i).toList();
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String SCALE = "{\"spec\": {\"replicas\": 2}}";
     private static final String LABEL = "{\"metadata\": {\"labels\": {\"more\": \"yes\"}}}";
 

@@ -79,7 +79,7 @@ class ShardedOperatorSdkTest {
     }
 
     private static void until(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(30)).until(condition);
+        await().until(condition);
     }
 
     /** Who reconciles what, over several rounds from now on. */

@@ -11,6 +11,7 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,8 +143,8 @@ class FileFenceTest extends FenceContract {
                             }
                         }
                         """);
-        Process other = new ProcessBuilder(java.toString(), program.toString(), file() + ".lock", file().toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process other = ChildProcesses.start(new ProcessBuilder(java.toString(), program.toString(), file() + ".lock", file().toString())
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
         try (var output = other.inputReader(); var input = other.outputWriter()) {
             assertThat(output.readLine()).isEqualTo("locked");
             CompletionStage<Fence.Answer> raising = fence().raise(LEASE, holder("bob"), new Epoch(5));

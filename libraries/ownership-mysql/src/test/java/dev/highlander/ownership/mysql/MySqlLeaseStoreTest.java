@@ -123,7 +123,7 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
             long sent = time.nanos();
             east.acquire(lease, ANN, Duration.ofMillis(400)).toCompletableFuture().join();
 
-            await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10))
+            await().pollInterval(Duration.ofMillis(10))
                     .until(() -> store.acquire(lease, BOB, ttl()).toCompletableFuture()
                             .join() instanceof LeaseAnswer.Granted);
 

@@ -5,6 +5,8 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /** Locks a lease's row of {@code leader_epochs} in an application's transaction. Only a new epoch writes that row, so renewals go on. */
 final class EpochLock {
@@ -24,11 +26,18 @@ final class EpochLock {
             }
         } catch (SQLException e) {
             // Above read committed, this is how the server says that the row has changed since the transaction began.
-            if (SERIALIZATION_FAILURE.equals(e.getSQLState())
-                    && String.valueOf(e.getMessage()).contains("concurrent update")) {
+            if (SERIALIZATION_FAILURE.equals(e.getSQLState()) && isFromRowLock(e)) {
                 return false;
             }
             throw e;
         }
+    }
+
+    /** The server translates its messages, but not the name of the routine that raised the error. */
+    private static boolean isFromRowLock(SQLException failure) {
+        ServerErrorMessage error = failure instanceof PSQLException fromDriver
+                ? fromDriver.getServerErrorMessage()
+                : null;
+        return error != null && "ExecLockRows".equals(error.getRoutine());
     }
 }

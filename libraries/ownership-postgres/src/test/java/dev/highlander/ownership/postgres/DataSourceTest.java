@@ -77,7 +77,7 @@ class DataSourceTest {
         try (Ownerships ann = ownerships("ann"); Ownerships bob = ownerships("bob")) {
             ann.take("task");
             assertThat(bob.take("task", ofSeconds(0))).isEmpty();
-            await().atMost(ofSeconds(30)).until(() -> bob.status().firstEntry().getValue().owner() != null);
+            await().until(() -> bob.status().firstEntry().getValue().owner() != null);
 
             Server.call(ann.leave("task"));
 

@@ -4,6 +4,7 @@ import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,11 +23,10 @@ final class HolderProcess implements AutoCloseable {
 
     /** Starts the process and waits until it is the owner. */
     static HolderProcess start(String url, String lease, Duration ttl) throws IOException {
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp", System.getProperty("java.class.path"),
                 HolderProcess.class.getName(), url, lease, ttl.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+                .redirectError(ProcessBuilder.Redirect.INHERIT));
         BufferedReader said = new BufferedReader(
                 new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         for (String line = said.readLine(); line != null; line = said.readLine()) {
@@ -51,7 +51,7 @@ final class HolderProcess implements AutoCloseable {
 
     /** Sends a signal: STOP or CONT. */
     void signal(String name) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+        int code = ChildProcesses.start(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))).waitFor();
         if (code != 0) {
             throw new AssertionError("kill -" + name + ": " + code);
         }

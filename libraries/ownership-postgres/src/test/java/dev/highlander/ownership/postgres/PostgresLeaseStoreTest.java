@@ -51,7 +51,7 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
             Server.call(store.read(lease));
             LeaseStore.Subscription subscription = store.changes(List.of(lease), name -> heard.add(name.value()));
             Server.call(other.release(lease, ann, new Epoch(1)));
-            await().atMost(Duration.ofSeconds(20)).until(() -> heard.contains("another/store"));
+            await().until(() -> heard.contains("another/store"));
 
             subscription.close();
             subscription.close();
@@ -68,7 +68,7 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
         LeaseName lease = LeaseName.of("short/life");
         HolderId ann = HolderId.of("ann", "1");
         Duration shortest = ElectorConfig.SHORTEST_TTL;
-        await().atMost(Duration.ofSeconds(20)).ignoreException(LeaseStoreException.class).untilAsserted(
+        await().ignoreException(LeaseStoreException.class).untilAsserted(
                 () -> assertThat(Server.call(store.acquire(lease, ann, shortest)))
                         .isEqualTo(new LeaseAnswer.Granted(new Epoch(1))));
         Server.pass(shortest);

@@ -67,7 +67,7 @@ class SchemaTest {
                 Server.call(owner.read(LEASE));
             }
             // The failure is remembered for a moment; and the tables are there, but not for this role.
-            await().atMost(ofSeconds(20)).untilAsserted(
+            await().untilAsserted(
                     () -> assertThatThrownBy(() -> Server.call(plain.acquire(LEASE, ANN, ofSeconds(30))))
                             .isInstanceOf(LeaseStoreException.class).hasMessageContaining("leader_locks")
                             .hasMessageContaining("needs usage on schema public"));
@@ -79,7 +79,7 @@ class SchemaTest {
                     .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
             assertThat(Server.call(plain.renew(LEASE, ANN, new Epoch(1), ofSeconds(30))))
                     .isEqualTo(new LeaseAnswer.Renewed());
-            await().atMost(ofSeconds(20)).until(
+            await().until(
                     () -> server.query(database, "select id from leader_sessions").size() == 1);
         }
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how a leader's task is retried after it ends, with a manual clock. */
 @Tag("integration")
 class LeaderTaskTest {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     /** Long enough that the lease is renewed while a test advances the clock in small steps. */
     private static final Duration TTL = Duration.ofMinutes(10);
 

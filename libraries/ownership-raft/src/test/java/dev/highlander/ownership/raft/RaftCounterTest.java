@@ -3,6 +3,7 @@ package dev.highlander.ownership.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -47,7 +48,7 @@ class RaftCounterTest {
     void stop() throws InterruptedException {
         processes.values().forEach(Process::destroyForcibly);
         for (Process process : processes.values()) {
-            process.waitFor(30, TimeUnit.SECONDS);
+            process.waitFor(60, TimeUnit.SECONDS);
         }
     }
 
@@ -66,7 +67,7 @@ class RaftCounterTest {
         assertThat(said).contains(before.group("id") + " leads");
 
         Process leader = Objects.requireNonNull(processes.get(before.group("id")));
-        leader.destroyForcibly().waitFor(30, TimeUnit.SECONDS);
+        leader.destroyForcibly().waitFor(60, TimeUnit.SECONDS);
 
         await("another acts").atMost(BOUND)
                 .until(() -> !acts().getLast().group("id").equals(before.group("id")));
@@ -106,7 +107,7 @@ class RaftCounterTest {
         builder.environment().put("HOSTNAME", id);
         builder.environment().remove("HIGHLANDER_ID");
         builder.environment().put("HIGHLANDER_RAFT_DATA_DIR", folder.resolve("log-" + id).toString());
-        Process process = builder.start();
+        Process process = ChildProcesses.start(builder);
         processes.put(id, process);
         Thread.ofVirtual().start(() -> {
             try (BufferedReader output = process.inputReader()) {

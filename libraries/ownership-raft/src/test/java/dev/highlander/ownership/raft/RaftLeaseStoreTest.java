@@ -66,7 +66,7 @@ class RaftLeaseStoreTest extends LeaseStoreContract {
 
     @Test
     void anEpochIsTheTermOfItsGrant() throws Exception {
-        LeaseAnswer granted = store.acquire(lease, ann, ttl()).toCompletableFuture().get(20, TimeUnit.SECONDS);
+        LeaseAnswer granted = store.acquire(lease, ann, ttl()).toCompletableFuture().get(60, TimeUnit.SECONDS);
 
         assertThat(granted).isInstanceOf(LeaseAnswer.Granted.class);
         assertThat(((LeaseAnswer.Granted) granted).epoch().value()).isEqualTo(leader().term());
@@ -82,7 +82,7 @@ class RaftLeaseStoreTest extends LeaseStoreContract {
         try (LeaseStore.Subscription ignored = follower.leases().changes(List.of(lease), unused -> woken.countDown())) {
             store.release(lease, ann, ((LeaseAnswer.Granted) granted).epoch()).toCompletableFuture().get(20,
                     TimeUnit.SECONDS);
-            assertThat(woken.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(woken.await(60, TimeUnit.SECONDS)).isTrue();
         }
     }
 

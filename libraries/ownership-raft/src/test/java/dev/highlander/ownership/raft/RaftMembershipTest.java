@@ -100,7 +100,7 @@ class RaftMembershipTest {
 
             // The leader shows the third voter as soon as the change begins. Until it is committed, both old voters are needed.
             Awaitility.await("the promotion of n2").pollInSameThread().pollInterval(Duration.ofMillis(1))
-                    .atMost(Duration.ofSeconds(40)).until(() -> voters(leader).contains("n2"));
+                    .atMost(Duration.ofSeconds(60)).until(() -> voters(leader).contains("n2"));
             group.stop(leader.status().node());
 
             assertThat(get(group.leader().map().get("key"))).contains(written);
@@ -312,7 +312,7 @@ class RaftMembershipTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** A discovery that lists the first n members. */

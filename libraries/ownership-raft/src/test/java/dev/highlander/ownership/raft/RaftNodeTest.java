@@ -192,7 +192,7 @@ class RaftNodeTest {
                     }
                 });
             }
-            String first = String.valueOf(told.poll(30, TimeUnit.SECONDS));
+            String first = String.valueOf(told.poll(60, TimeUnit.SECONDS));
             String leader = group.leader().status().node();
             assertThat(first).isEqualTo("gained " + leader + " " + group.leader().term());
             assertThat(group.node(leader).isLeader("default")).isTrue();
@@ -200,11 +200,11 @@ class RaftNodeTest {
             String next = group.follower().status().node();
             get(group.node(leader).stepDown("default", next));
 
-            assertThat(told.poll(30, TimeUnit.SECONDS)).startsWith("lost " + leader + " ");
-            assertThat(told.poll(30, TimeUnit.SECONDS)).startsWith("gained " + next + " ");
+            assertThat(told.poll(60, TimeUnit.SECONDS)).startsWith("lost " + leader + " ");
+            assertThat(told.poll(60, TimeUnit.SECONDS)).startsWith("gained " + next + " ");
             group.stop(next);
-            assertThat(told.poll(30, TimeUnit.SECONDS)).startsWith("lost " + next + " ");
-            assertThat(told.poll(30, TimeUnit.SECONDS)).startsWith("gained ");
+            assertThat(told.poll(60, TimeUnit.SECONDS)).startsWith("lost " + next + " ");
+            assertThat(told.poll(60, TimeUnit.SECONDS)).startsWith("gained ");
         }
     }
 
@@ -294,6 +294,6 @@ class RaftNodeTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.ownership.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.ChildProcesses;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,10 +39,10 @@ class StalledGroupTest {
     @Test
     void aLeaderIsElectedAndKeepsItsLease(@TempDir Path folder) throws Exception {
         Path log = folder.resolve("output");
-        Process nodes = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process nodes = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-classpath", System.getProperty("java.class.path"),
                 StalledGroupTest.class.getName(), folder.toString()).redirectErrorStream(true)
-                .redirectOutput(log.toFile()).start();
+                .redirectOutput(log.toFile()));
         try {
             TestGroup.await("an owner", () -> Files.readString(log).contains("event=gained") ? true : null);
             int owned = 0;
@@ -62,7 +63,7 @@ class StalledGroupTest {
     }
 
     private static void signal(Process process, String signal, Duration thenWait) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor()).isZero();
+        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())).waitFor()).isZero();
         Thread.sleep(thenWait);
     }
 }

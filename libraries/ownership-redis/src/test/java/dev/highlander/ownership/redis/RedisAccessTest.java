@@ -14,6 +14,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.RunOutcome;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.RedisCredentials;
@@ -284,11 +285,11 @@ class RedisAccessTest {
     /** One that signs itself, and so is its own authority. */
     private void makeCertificate(Path certificate, Path key, String name) throws Exception {
         Path store = folder.resolve("keys.p12");
-        Process keytool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        Process keytool = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair", "-alias", "redis", "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=redis",
                 "-ext", "san=" + name, "-ext", "bc=ca:true", "-validity", "2", "-storetype", "PKCS12", "-keystore",
                 store.toString(), "-storepass", "changeit").redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         assertThat(keytool.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(keytool.exitValue()).isZero();
         KeyStore keys = KeyStore.getInstance("PKCS12");

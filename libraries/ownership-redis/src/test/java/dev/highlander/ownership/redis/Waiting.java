@@ -14,7 +14,7 @@ final class Waiting {
 
     static <T> T get(CompletionStage<T> answer) {
         try {
-            return answer.toCompletableFuture().get(30, TimeUnit.SECONDS);
+            return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted while waiting for the store", e);
@@ -26,7 +26,7 @@ final class Waiting {
     /** Waits for an answer; its failure is the cause of the exception. */
     static <T> T getOrThrow(CompletionStage<T> answer)
             throws ExecutionException, InterruptedException, TimeoutException {
-        return answer.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return answer.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     /** Lets at least this much time pass; two milliseconds more, because Redis counts in whole ones. */

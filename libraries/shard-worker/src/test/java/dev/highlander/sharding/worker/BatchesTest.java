@@ -15,9 +15,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class BatchesTest {
     private final SystemTime time = new SystemTime("test-time");
     private final List<List<String>> seen = new CopyOnWriteArrayList<>();

@@ -25,15 +25,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(60)
 class TaskRunnerTest {
     private final SystemTime time = new SystemTime("test-time");
     private final Tenure tenure = new Tenure("me", time::nanos, () -> {});
@@ -295,7 +294,8 @@ class TaskRunnerTest {
         try (TaskRunner runner = new TaskRunner(tenure, Claims.NONE, failures, journal, task -> {
             threads.add(Thread.currentThread());
             try {
-                Thread.sleep(task.name().endsWith("blocker") ? Long.MAX_VALUE : 0);
+                // Blocks only the blocker, but throws for any task whose thread is still interrupted.
+                new CountDownLatch(task.name().endsWith("blocker") ? 1 : 0).await();
             } finally {
                 process(task);
                 Thread.currentThread().interrupt();

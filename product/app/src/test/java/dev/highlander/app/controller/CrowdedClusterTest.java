@@ -7,6 +7,7 @@ import dev.highlander.app.Main;
 import dev.highlander.app.controller.CrowdedApiServer.Crowd;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.ProcessResult;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
@@ -140,10 +141,10 @@ class CrowdedClusterTest {
                 clusters: [{name: c, cluster: {server: '%s'}}]
                 users: [{name: u, user: {}}]
                 """.formatted(api.url()));
-        return new ProcessBuilder(jdk("java"), "@../../deploy/image/options/product", HEAP, "-cp",
+        return ChildProcesses.start(new ProcessBuilder(jdk("java"), "@../../deploy/image/options/product", HEAP, "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName(), "controller", "--storage-type", store, "--kubeconfig", kubeconfig.toString(),
-                "--port", Integer.toString(port)).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+                "--port", Integer.toString(port)).redirectErrorStream(true).redirectOutput(log.toFile()));
     }
 
     /** The histogram follows a full collection, and ends with the total. */

@@ -14,6 +14,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.testsupport.server.PostgresServer;
@@ -30,7 +31,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -118,10 +118,10 @@ class DoctorTest {
                 maxmemory-policy allkeys-lru
                 user me on >hidden-word ~highlander-leader-lock:* ~{highlander-leader-lock:* &* +@all
                 """.formatted(port));
-        Process redis = new ProcessBuilder(program, settings.toString()).directory(folder.toFile())
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        Process redis = ChildProcesses.start(new ProcessBuilder(program, settings.toString()).directory(folder.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
         try {
-            await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> ask(port, "PING").equals("+PONG"));
+            await().ignoreExceptions().until(() -> ask(port, "PING").equals("+PONG"));
             String config = "redis: {addr: '127.0.0.1:" + port + "', username: me, password: hidden-word}";
 
             assertThat(doctor(config)).as(out::toString).isOne();

@@ -16,6 +16,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.testsupport.server.RedisServer;
@@ -274,12 +275,8 @@ class LockTest {
         assertThat(inProcess(name, "--init", "--", "true")).contains("--init takes no COMMAND");
     }
 
-    /**
-     * Starts a shell in a session of its own. When a locked command exits, its process group can become orphaned. If another test has stopped a process in
-     * that group, the kernel then sends SIGHUP and SIGCONT to all of it.
-     */
     private Process shell(String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("setsid", "bash", "-c", script).directory(work.toFile())
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", script).directory(work.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(work.resolve("log").toFile()));
         builder.environment().keySet().removeIf(variable -> variable.startsWith("HIGHLANDER_"));
@@ -287,7 +284,7 @@ class LockTest {
         builder.environment().put("HOME", work.toString());
         // Long enough for a JVM to restart on a busy machine.
         builder.environment().put("LOCK", "highlander lock " + name + " --lease-duration 30s --redis-addr " + address);
-        started.add(builder.start());
+        started.add(ChildProcesses.start(builder));
         return started.getLast();
     }
 

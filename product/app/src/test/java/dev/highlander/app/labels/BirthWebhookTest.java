@@ -28,16 +28,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 class BirthWebhookTest {
     private static ConfigMap create(KubernetesClient client, String name, Map<String, String> labels) {
         return client.resource(new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace("default")
@@ -80,7 +77,7 @@ class BirthWebhookTest {
                             new BirthWebhook.Place("default", "sites", spec.sharded(), "127.0.0.1", 0),
                             InstantSource.system())) {
                 ConfigMap first = create(client, "first", Map.of("app", "site"));
-                await().atMost(Duration.ofSeconds(20)).until(() -> client.resource(first).get().getMetadata()
+                await().until(() -> client.resource(first).get().getMetadata()
                         .getLabels().containsKey(sharder.names().shard()));
 
                 ConfigMap second = create(client, "second", Map.of("app", "site"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.lifecycle.StartupWatchdog.Timeouts;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +59,10 @@ class ForegroundTest {
     @CsvSource({"HANGS, 1, starting", "WAITS, 1, starting closed", "FINISHES_LATE, 0, starting stopped closed"})
     void sigtermEndsAnyStart(Start start, int exitCode, String steps, @TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-cp", System.getProperty("java.class.path"),
                 Start.class.getName(), start.name()).redirectOutput(output.toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+                .redirectError(ProcessBuilder.Redirect.DISCARD));
         try {
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.readString(output).contains("starting"));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ class HangupTest {
         AtomicInteger reloads = new AtomicInteger();
         Hangup.reloads(reloads::incrementAndGet);
         for (int time = 1; time <= 2; time++) {
-            Process kill = new ProcessBuilder("kill", "-HUP", Long.toString(ProcessHandle.current().pid())).start();
+            Process kill = ChildProcesses.start(new ProcessBuilder("kill", "-HUP", Long.toString(ProcessHandle.current().pid())));
             assertThat(kill.waitFor()).isZero();
             int expected = time;
             await().until(() -> reloads.get() == expected);

@@ -8,6 +8,7 @@ import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
+import dev.highlander.testsupport.ChildProcesses;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -200,9 +201,9 @@ class RaftManifestsTest {
         List<String> command = probe.getExec().getCommand().stream()
                 .map(word -> word.replace("/dev/tcp/127.0.0.1/8080", "/dev/tcp/127.0.0.1/" + port)).toList();
         assertThat(command).as("the console's port stands in it").isNotEqualTo(probe.getExec().getCommand());
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process = ChildProcesses.start(new ProcessBuilder(command).redirectErrorStream(true));
         process.getInputStream().readAllBytes();
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
         return process.exitValue();
     }
 

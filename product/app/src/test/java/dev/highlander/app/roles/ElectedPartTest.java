@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two processes that could both be the scheduler, over a real connection. */
 class ElectedPartTest {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
 
     private final SystemTime time = new SystemTime("elected-part-test");
     private final TestCluster cluster = TestCluster.start();

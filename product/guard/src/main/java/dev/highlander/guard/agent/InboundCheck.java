@@ -43,8 +43,11 @@ final class InboundCheck {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(ip), port), TIMEOUT_MILLIS);
             return true;
-        } catch (IOException | IllegalArgumentException e) {
-            return e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused");
+        } catch (ConnectException _) {
+            // Refused. The kernel's connect timeout has the same type, but ours expires before it.
+            return true;
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ final class GateRig implements AutoCloseable {
         // The gate keeps what it allocates until it exits.
         builder.environment().put("ASAN_OPTIONS", "detect_leaks=0:log_path=" + folder.resolve("sanitizer"));
         builder.environment().put("UBSAN_OPTIONS", "log_path=" + folder.resolve("sanitizer"));
-        Process process = builder.start();
+        Process process = ChildProcesses.start(builder);
         started.add(process.toHandle());
         return process;
     }
@@ -153,7 +154,7 @@ final class GateRig implements AutoCloseable {
     }
 
     static void signal(long pid, String name) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor()).isZero();
+        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)).waitFor()).isZero();
     }
 
     @SafeVarargs

@@ -2,6 +2,7 @@ package dev.highlander.guard.gate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,8 +24,8 @@ class SanitizedGateTest extends GateContract {
 
     @BeforeAll
     static void build() throws Exception {
-        Process compiler = new ProcessBuilder("sh", "src/main/c/build.sh", BUILD.toString(), "--sanitize")
-                .redirectErrorStream(true).start();
+        Process compiler = ChildProcesses.start(new ProcessBuilder("sh", "src/main/c/build.sh", BUILD.toString(), "--sanitize")
+                .redirectErrorStream(true));
         assertThat(compiler.getInputStream()).isEmpty();
         assertThat(compiler.waitFor()).isZero();
     }

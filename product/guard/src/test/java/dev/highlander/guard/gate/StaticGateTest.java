@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -139,6 +140,6 @@ class StaticGateTest extends GateContract {
     }
 
     private void assumeRoot() throws Exception {
-        assumeTrue(new ProcessBuilder(words(AS_PID_1, List.of("true"))).start().waitFor() == 0, "needs root");
+        assumeTrue(ChildProcesses.start(new ProcessBuilder(words(AS_PID_1, List.of("true")))).waitFor() == 0, "needs root");
     }
 }

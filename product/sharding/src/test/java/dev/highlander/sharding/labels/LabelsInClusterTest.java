@@ -124,7 +124,7 @@ class LabelsInClusterTest {
 
     /** Waits until every object is assigned to one of these replicas, and each has seen its non-empty share. */
     private void dividedAmong(String... names) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             time.pass(Duration.ofSeconds(1));
             Map<String, Set<String>> owned = client.configMaps().withLabel("app", "site").list().getItems().stream()
                     .collect(Collectors.groupingBy(

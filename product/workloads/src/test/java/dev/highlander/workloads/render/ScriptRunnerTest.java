@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.resources.Script;
+import dev.highlander.testsupport.ChildProcesses;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import java.io.IOException;
@@ -113,7 +114,7 @@ class ScriptRunnerTest {
         Process container = start("echo starting", "/bin/sh program", ": >went-on");
         await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("started")));
 
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + container.pid()).start().waitFor())
+        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + container.pid())).waitFor())
                 .isZero();
 
         assertThat(container.waitFor()).isEqualTo(143);
@@ -163,9 +164,8 @@ class ScriptRunnerTest {
         // The JVM blocks SIGQUIT, and the build may have been started in the background.
         List<String> runtime = List.of("env", "--default-signal=INT,QUIT",
                 "PATH=" + folder + ":" + System.getenv("PATH"));
-        return new ProcessBuilder(Stream.of(runtime, main.getCommand(), main.getArgs()).flatMap(List::stream)
+        return ChildProcesses.start(new ProcessBuilder(Stream.of(runtime, main.getCommand(), main.getArgs()).flatMap(List::stream)
                 .map(word -> word.replace("$$", "$")).toList())
-                .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile())
-                .start();
+                .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()));
     }
 }

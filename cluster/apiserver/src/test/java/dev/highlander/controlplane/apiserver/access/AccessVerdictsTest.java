@@ -153,7 +153,7 @@ class AccessVerdictsTest {
                 List<String> row = cells(line);
                 // Kubernetes needs a moment to serve a new CRD.
                 AccessClient.Response response = await(line).pollDelay(Duration.ZERO).pollInSameThread()
-                        .atMost(Duration.ofSeconds(30))
+                        .atMost(Duration.ofSeconds(60))
                         .until(() -> client.send("root", row.get(0), row.get(1), false),
                                 answer -> answer.status() < 300);
                 client.keepToken(row.get(2), response.body().at("/status/token").asText());

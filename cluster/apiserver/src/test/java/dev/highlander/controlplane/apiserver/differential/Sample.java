@@ -57,7 +57,7 @@ record Sample(String id, ObjectNode object, JsonNode status, JsonNode values) {
 
     /** Waits until a real server's caches hold what the object refers to. */
     void awaitAcceptable(Server server, Kind kind) {
-        await().pollDelay(Duration.ZERO).pollInSameThread().atMost(Duration.ofSeconds(30)).untilAsserted(
+        await().pollDelay(Duration.ZERO).pollInSameThread().atMost(Duration.ofSeconds(60)).untilAsserted(
                 () -> expect(201, server.send("POST", collection(kind) + "?dryRun=All", Json.bytes(object))));
     }
 

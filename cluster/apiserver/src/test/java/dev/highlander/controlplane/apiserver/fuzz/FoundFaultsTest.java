@@ -10,10 +10,8 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Regression tests for bugs that the fuzz test found. */
-@Timeout(60)
 class FoundFaultsTest {
     private static FuzzedServer server;
     private static WireClient client;

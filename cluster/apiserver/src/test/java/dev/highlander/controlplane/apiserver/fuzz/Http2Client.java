@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP/2 client. It can send only well-formed requests. */
 final class Http2Client implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern NOT_ITS_OWN = Pattern
             .compile("(?i)(connection|expect|upgrade|transfer-encoding|host).*");
 

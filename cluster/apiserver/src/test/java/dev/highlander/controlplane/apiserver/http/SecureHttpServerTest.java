@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -20,6 +21,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,6 +36,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -43,10 +46,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** TLS, client certificates and HTTP/2, with the JDK's client. */
-@Timeout(60)
 class SecureHttpServerTest {
     private final AtomicInteger departed = new AtomicInteger();
     private TestPki pki;
@@ -129,7 +130,7 @@ class SecureHttpServerTest {
         Credential brief = new Credential(keys.getPrivate(),
                 pki.authority.answer(request, false, Duration.ofSeconds(4)));
         try (HttpClient client = client(brief, HttpClient.Version.HTTP_2)) {
-            await().atMost(Duration.ofSeconds(30))
+            await()
                     .until(() -> get(client).body().startsWith("nobody | certificate of CN=jane"));
         }
     }
@@ -210,9 +211,23 @@ class SecureHttpServerTest {
             URI byAddress = URI.create("https://127.0.0.1:" + server.port() + "/");
             assertThat(client.send(HttpRequest.newBuilder(byAddress).build(), HttpResponse.BodyHandlers.ofString())
                     .statusCode()).isEqualTo(200);
-            URI other = URI.create("https://127.0.0.2:" + server.port() + "/");
-            assertThatThrownBy(() -> client.send(HttpRequest.newBuilder(other).build(),
-                    HttpResponse.BodyHandlers.ofString())).isInstanceOf(IOException.class);
+        }
+        handshakeExpecting("localhost");
+        for (String other : List.of("127.0.0.2", "other")) {
+            assertThatThrownBy(() -> handshakeExpecting(other)).isInstanceOf(SSLHandshakeException.class)
+                    .hasRootCauseInstanceOf(CertificateException.class).hasMessageContaining(other);
+        }
+    }
+
+    /** Connects to the test's server, and verifies its certificate against this host name. */
+    private void handshakeExpecting(String host) throws Exception {
+        try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), server.port());
+                SSLSocket socket = (SSLSocket) pki.client(null).getSocketFactory().createSocket(plain, host,
+                        server.port(), true)) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
         }
     }
 

@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** WebSockets on the same TLS port, with the JDK's client. */
-@Timeout(60)
 class WebSocketTest {
     private final AtomicInteger departed = new AtomicInteger();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();

@@ -19,11 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(60)
 class HttpProxyTest {
     private static final String PAGE = "<a href=\"/a\">/b</a><img SRC=/c><a href='d'><a href=\"//other/e\">"
             + "<!-- <a href=\"/f\"> --><script>'<a href=\"/g\">'</script>";

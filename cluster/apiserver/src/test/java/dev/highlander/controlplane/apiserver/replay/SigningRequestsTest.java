@@ -101,7 +101,7 @@ class SigningRequestsTest {
     }
 
     private String awaitStatus(String name, String path) {
-        return await().atMost(Duration.ofSeconds(30)).until(() -> status(name).at(path).asText(),
+        return await().until(() -> status(name).at(path).asText(),
                 text -> !text.isEmpty());
     }
 

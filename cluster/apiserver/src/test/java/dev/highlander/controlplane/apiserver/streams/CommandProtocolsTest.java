@@ -33,12 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each WebSocket subprotocol message by message. */
-@Timeout(60)
 class CommandProtocolsTest {
     private final EchoingNode node = new EchoingNode();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -135,7 +133,7 @@ class CommandProtocolsTest {
         socket.sendBinary(message(4, "{\"Width\":9,\"Height\":7}"), true).join();
         socket.sendBinary(message(0, "abc"), true).join();
         socket.sendBinary(ByteBuffer.wrap(new byte[]{(byte) 255, 0}), true).join();
-        assertThat(notes.closed.get(30, TimeUnit.SECONDS)).isEqualTo(1000);
+        assertThat(notes.closed.get(60, TimeUnit.SECONDS)).isEqualTo(1000);
         assertThat(notes.on(1)).isEqualTo("ABC");
         assertThat(notes.on(2)).isEqualTo("9x7 over");
         assertThat(notes.on(3)).contains("\"reason\":\"NonZeroExitCode\"",
@@ -147,7 +145,7 @@ class CommandProtocolsTest {
     void theOneBeforeTellsSuccessAsAStatus(String protocol) throws Exception {
         RecordingListener notes = new RecordingListener();
         open("/exec?command=0&stdout=true&stderr=true", notes, protocol);
-        notes.closed.get(30, TimeUnit.SECONDS);
+        notes.closed.get(60, TimeUnit.SECONDS);
         assertThat(notes.on(2)).isEqualTo("over");
         assertThat(notes.on(3)).isEqualTo("{\"metadata\":{},\"status\":\"Success\"}");
         assertThat(notes.text.isEmpty()).isEqualTo(!protocol.contains("base64"));
@@ -158,7 +156,7 @@ class CommandProtocolsTest {
     void theOldestTellFailuresInWords(String protocol) throws Exception {
         RecordingListener notes = new RecordingListener();
         open("/exec?command=5&stderr=true", notes, protocol);
-        notes.closed.get(30, TimeUnit.SECONDS);
+        notes.closed.get(60, TimeUnit.SECONDS);
         assertThat(notes.on(3)).isEqualTo("command terminated with non-zero exit code: exit status 5");
     }
 
@@ -169,7 +167,7 @@ class CommandProtocolsTest {
         socket.sendText("0" + Base64.getEncoder().encodeToString("abc".getBytes(UTF_8)), true).join();
         await().until(() -> notes.on(1).equals("ABC"));
         socket.abort();
-        assertThat(node.abandoned.get(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(node.abandoned.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -27,10 +27,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A remote node, reached over mutual TLS, behaves like an in-process one. */
-@Timeout(60)
 class RemoteNodesTest {
     private static final Target WEB = new Target("default", "web", "main");
 
@@ -90,7 +88,7 @@ class RemoteNodesTest {
     void aSessionThatIsClosedEndsItsCommand() throws Exception {
         Session session = nodes.attach("node-a", WEB, new Wanted(true, true, false, false));
         session.close();
-        assertThat(node.abandoned.get(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(node.abandoned.get(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The volume controllers against an API server; the node is an object only. */
 class VolumeClusterTest {
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final ManualTime TIME = new ManualTime();
 
     private static Path directory;

@@ -165,6 +165,8 @@ final class LoopbackAddresses implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(ip);
         builder.command().addAll(List.of(arguments));
         builder.redirectErrorStream(true);
+        // The caller recognises errors by their English text.
+        builder.environment().put("LC_ALL", "C");
         return ProgramResult.of(builder, TIMEOUT).output();
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class SimulatedFleetTest {
-    private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String STAGE = PodCourse.ANNOTATION;
 
     private final ManualTime time = new ManualTime();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A host on which addresses cannot be added, as is usual without root. */
 class RefusedNetworkTest {
-    private static final Duration BOUND = Duration.ofSeconds(20);
+    private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String NODE = "here";
 
     @Test

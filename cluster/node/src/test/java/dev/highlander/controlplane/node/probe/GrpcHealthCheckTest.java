@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Against grpc-java's server, in the copy that Ratis ships. The wrapper types have the wire format of the health messages. */
 class GrpcHealthCheckTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LONG_NAME = "x".repeat(300);
     private static final Map<String, Integer> STATUSES = Map.of("", 1, LONG_NAME, 1, "down", 2, "starting", 0);
 

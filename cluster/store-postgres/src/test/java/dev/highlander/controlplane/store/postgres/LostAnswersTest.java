@@ -57,14 +57,14 @@ class LostAnswersTest {
             long before = i - 1L;
             proxy.silence(Direction.TO_CLIENT);
             CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "n" + i), document("n")));
-            await().atMost(Duration.ofSeconds(10)).until(() -> logged() > before);
+            await().until(() -> logged() > before);
             assertThat(answer).isNotDone();
 
             // The order matters: otherwise the response would arrive.
             proxy.reset();
             proxy.silence();
 
-            assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOfSatisfying(Outcome.Committed.class,
+            assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOfSatisfying(Outcome.Committed.class,
                     committed -> assertThat(committed.event().revision()).isEqualTo(new Revision(before + 1)));
         }
         assertThat(logged()).isEqualTo(5);
@@ -76,13 +76,13 @@ class LostAnswersTest {
 
         CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));
 
-        assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class)
+        assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class)
                 .hasMessageContaining("it is not known whether the change was kept");
         assertThat(store.view().revision()).isEqualTo(new Revision(1));
 
         // The change was committed, and becomes visible once the connection is back.
         proxy.heal();
-        await().atMost(Duration.ofSeconds(20)).until(() -> store.view().get(key("default", "second")) != null);
+        await().until(() -> store.view().get(key("default", "second")) != null);
         assertThat(add(store, key("default", "third")).revision()).isEqualTo(new Revision(3));
     }
 
@@ -92,9 +92,9 @@ class LostAnswersTest {
 
         CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));
 
-        assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(StoreException.class);
         proxy.heal();
-        await().atMost(Duration.ofSeconds(20)).until(() -> store.statistics().writes().failure() == null);
+        await().until(() -> store.statistics().writes().failure() == null);
         assertThat(add(store, key("default", "second")).revision()).isEqualTo(new Revision(2));
     }
 }

@@ -14,6 +14,7 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.Watch;
+import dev.highlander.testsupport.SystemMessages;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,7 @@ class OutageTest {
                         .hasCauseInstanceOf(StoreException.class)
                         .hasMessageContaining("PostgreSQL at postgres://postgres@127.0.0.1");
                 assertThatThrownBy(store::latest).isInstanceOf(StoreException.class)
-                        .hasMessageContaining("refused");
+                        .hasMessageContaining(SystemMessages.connectionRefused());
                 assertThat(store.view().count(Range.collection("configmaps"))).isEqualTo(1);
                 assertThat(watch.poll(Duration.ZERO, 10)).hasSize(1);
                 await().atMost(LONG).until(() -> store.statistics().writes().failure() != null);

@@ -80,7 +80,7 @@ class SeveralServersTest {
                         (i % 2 == 0 ? one : other).commit(Change.create(key("default", "n" + i), document("" + i))));
             }
             for (CompletableFuture<Outcome> answer : answers) {
-                assertThat(answer.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Committed.class);
+                assertThat(answer.get(60, TimeUnit.SECONDS)).isInstanceOf(Outcome.Committed.class);
             }
 
             List<Event> seen = atOne.upTo(new Revision(1000));

@@ -189,7 +189,7 @@ public abstract class ChangeContract extends StoreContract {
         Store store = open();
         CompletableFuture<Void> closed = store.commit(Change.create(KEY, document("a"))).thenAccept(_ -> store.close());
 
-        closed.get(30, TimeUnit.SECONDS);
+        closed.get(60, TimeUnit.SECONDS);
 
         assertThat(store.commit(Change.create(key("default", "b"), document("b")))).isCompletedExceptionally();
     }

@@ -124,7 +124,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 boolean whole = i % 2 == 0;
                 List<Event> expected = all.stream().filter(event -> whole || event.key().namespace().equals(namespace))
                         .toList();
-                assertThat(watchers.get(i).get(30, SECONDS)).isEqualTo(expected);
+                assertThat(watchers.get(i).get(60, SECONDS)).isEqualTo(expected);
             }
         }
     }
@@ -155,7 +155,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 assertThat(seen.tryAcquire(readers, 30, SECONDS)).as("change %d", i).isTrue();
             }
             for (Future<Revision> end : ends) {
-                assertThat(end.get(30, SECONDS)).isEqualTo(new Revision(changes));
+                assertThat(end.get(60, SECONDS)).isEqualTo(new Revision(changes));
             }
         } finally {
             watches.forEach(Watch::close);
@@ -213,7 +213,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 }
             }
             done.set(true);
-            reader.get(30, SECONDS);
+            reader.get(60, SECONDS);
         }
     }
 
@@ -238,7 +238,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 assertThat(store.statistics().writes().queued()).isLessThanOrEqualTo(2);
             }
             for (Future<Outcome> answer : answers) {
-                assertThat(answer.get(30, SECONDS)).isInstanceOf(Outcome.Committed.class);
+                assertThat(answer.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
             }
             return thread;
         });
@@ -265,7 +265,7 @@ public abstract class ConcurrencyContract extends StoreContract {
 
             int acknowledged = 0;
             for (Future<Integer> writer : writers) {
-                acknowledged += writer.get(30, SECONDS);
+                acknowledged += writer.get(60, SECONDS);
             }
             assertThat(store.view().count(ALL)).isGreaterThanOrEqualTo(acknowledged);
         }

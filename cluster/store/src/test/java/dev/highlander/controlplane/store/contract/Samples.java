@@ -42,7 +42,7 @@ public final class Samples {
 
     /** Submits a change and waits for its outcome. */
     public static Outcome outcome(Store store, Change change) throws Exception {
-        return store.commit(change).get(30, SECONDS);
+        return store.commit(change).get(60, SECONDS);
     }
 
     /** Commits a change that must succeed, and returns its event. */

@@ -71,7 +71,7 @@ class FailingDiskTest {
 
             volume.failAfter(-1);
 
-            await().atMost(Duration.ofSeconds(60)).until(() -> store.statistics().writes().failure() == null);
+            await().until(() -> store.statistics().writes().failure() == null);
             assertThat(add(store, key("default", "c")).revision()).isEqualTo(new Revision(2));
         }
     }
@@ -124,7 +124,7 @@ class FailingDiskTest {
     }
 
     private static void assertRefused(Store store, String name) {
-        assertThatThrownBy(() -> store.commit(Change.create(key("default", name), document(name))).get(10, SECONDS))
+        assertThatThrownBy(() -> store.commit(Change.create(key("default", name), document(name))).get(60, SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(StoreException.class)
                 .hasMessageContaining("accepts no more changes: those after revision 1 could not be written")

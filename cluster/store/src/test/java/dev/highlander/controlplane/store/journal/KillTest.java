@@ -10,6 +10,7 @@ import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.Watch;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.BufferedReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class KillTest {
             // A second open in this process must not release the file lock.
             assertThatThrownBy(() -> JournalStore.open(folder, KilledWriter.OPTIONS))
                     .isInstanceOf(StoreException.class);
-            Process second = command().redirectErrorStream(true).start();
+            Process second = ChildProcesses.start(command().redirectErrorStream(true));
             try (BufferedReader reader = second.inputReader(StandardCharsets.UTF_8)) {
                 assertThat(reader.readAllAsString())
                         .contains("the data directory " + folder.toRealPath() + " is in use by process "
@@ -84,7 +85,7 @@ class KillTest {
 
     /** Runs a writer until it has acknowledged some changes, kills it, and records its output. */
     private int runAndKill(int changes, Map<String, State> underWay) throws Exception {
-        Process process = command().redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process process = ChildProcesses.start(command().redirectError(ProcessBuilder.Redirect.INHERIT));
         int done = 0;
         try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {

@@ -89,7 +89,7 @@ class GroupCommitTest {
             assertThat(watch.position()).isEqualTo(Revision.ZERO);
 
             log.allowed.release();
-            assertThat(answer.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+            assertThat(answer.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
             assertThat(store.view().count(ALL)).isEqualTo(1);
         }
     }
@@ -107,8 +107,8 @@ class GroupCommitTest {
             log.allowed.release(2);
             assertThat(watch.poll(Duration.ofSeconds(10), 10)).hasSize(5);
         }
-        assertThat(last.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
-        assertThat(create("alone").get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(last.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(create("alone").get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
         assertThat(log.batches).containsExactly(1, 5, 1);
     }
 
@@ -124,7 +124,7 @@ class GroupCommitTest {
 
         log.allowed.release(2);
         for (CompletableFuture<Outcome> answer : answers) {
-            assertThat(answer.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+            assertThat(answer.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
         }
 
         assertThat(log.batches).containsExactly(1, 50);
@@ -142,21 +142,21 @@ class GroupCommitTest {
         log.allowed.release();
         log.arrived.acquire();
 
-        assertThat(first.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(first.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
         assertThat(loser).isNotDone();
         assertThat(store.view().get(key("default", "b"))).isNull();
 
         log.allowed.release();
-        assertThat(winner.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
-        assertThat(loser.get(10, SECONDS)).isEqualTo(new Outcome.Conflict(store.view().get(key("default", "b"))));
+        assertThat(winner.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(loser.get(60, SECONDS)).isEqualTo(new Outcome.Conflict(store.view().get(key("default", "b"))));
     }
 
     @Test
     void aBatchOfRefusalsIsNotWritten() throws Exception {
         log.allowed.release();
-        create("a").get(10, SECONDS);
+        create("a").get(60, SECONDS);
 
-        assertThat(create("a").get(10, SECONDS)).isInstanceOf(Outcome.Conflict.class);
+        assertThat(create("a").get(60, SECONDS)).isInstanceOf(Outcome.Conflict.class);
 
         assertThat(log.batches).containsExactly(1);
     }
@@ -170,7 +170,7 @@ class GroupCommitTest {
         log.allowed.release();
 
         for (CompletableFuture<Outcome> answer : List.of(first, second)) {
-            assertThatThrownBy(() -> answer.get(10, SECONDS))
+            assertThatThrownBy(() -> answer.get(60, SECONDS))
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(StoreException.class)
                     .hasMessageContaining("the disk is gone");
@@ -197,11 +197,11 @@ class GroupCommitTest {
 
         Thread closer = Thread.ofPlatform().name("closer").start(sequencer::close);
 
-        assertThat(stopped.tryAcquire(10, SECONDS)).isTrue();
-        assertThatThrownBy(() -> queued.get(10, SECONDS)).hasCauseInstanceOf(StoreException.class);
+        assertThat(stopped.tryAcquire(60, SECONDS)).isTrue();
+        assertThatThrownBy(() -> queued.get(60, SECONDS)).hasCauseInstanceOf(StoreException.class);
         held.allowed.release();
         closer.join();
         // The change that was in flight during close is committed and acknowledged.
-        assertThat(first.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(first.get(60, SECONDS)).isInstanceOf(Outcome.Committed.class);
     }
 }

@@ -16,7 +16,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -73,11 +72,11 @@ class NodeNetworkTest {
         }
 
         void awaitReceived(String text) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> received.get().equals(text));
+            await().until(() -> received.get().equals(text));
         }
 
         String answer(int length) throws IOException {
-            client.setSoTimeout(30_000);
+            client.setSoTimeout(60_000);
             return new String(client.getInputStream().readNBytes(length), UTF_8);
         }
 

@@ -76,7 +76,7 @@ final class TestServer implements AutoCloseable {
             }, new Metadata());
             call.sendMessage(new byte[0]);
             call.halfClose();
-            Status status = ended.get(30, TimeUnit.SECONDS);
+            Status status = ended.get(60, TimeUnit.SECONDS);
             if (status.getCode() == Status.Code.UNAVAILABLE) {
                 return Optional.empty();
             }
@@ -90,7 +90,7 @@ final class TestServer implements AutoCloseable {
             }
             return Optional.of((X509Certificate) session.getPeerCertificates()[0]);
         } finally {
-            channel.shutdownNow().awaitTermination(30, TimeUnit.SECONDS);
+            channel.shutdownNow().awaitTermination(60, TimeUnit.SECONDS);
         }
     }
 

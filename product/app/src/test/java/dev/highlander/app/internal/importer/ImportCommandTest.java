@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.highlander.app.Main;
 import dev.highlander.resources.Script;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -312,7 +313,7 @@ class ImportCommandTest {
                 .redirectErrorStream(true).redirectOutput(output.toFile());
         job.path("env").forEachEntry((name, value) -> builder.environment().put(name, value.asText()));
         builder.environment().put("HIGHLANDER_SCHEDULED_TIME", scheduledTime);
-        int code = builder.start().waitFor();
+        int code = ChildProcesses.start(builder).waitFor();
         return Files.readString(output).replace('\n', '/') + code;
     }
 

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.highlander.app.connection.TestProxy;
+import dev.highlander.testsupport.SystemMessages;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
@@ -143,7 +144,7 @@ class RegistriesTest {
         assertThat(registries.read("localhost:1/web:1", Optional.empty()).digest()).isEqualTo(digest);
         assertThatThrownBy(() -> registries.read(open.host() + "/team/web:1", Optional.empty()))
                 .hasMessageContaining("not among the allowed");
-        assertThatThrownBy(() -> read("localhost:1/web:1")).hasMessageContaining("Connection refused");
+        assertThatThrownBy(() -> read("localhost:1/web:1")).hasMessageContaining(SystemMessages.connectionRefused());
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsServer;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,10 +61,10 @@ class InClusterApiTest {
     static void createKeys(@TempDir Path shared) throws Exception {
         Path file = shared.resolve("keys");
         for (String alias : List.of("server", "other")) {
-            assertThat(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+            assertThat(ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                     "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC", "-alias", alias, "-dname",
                     "CN=" + alias, "-ext", "san=ip:127.0.0.1", "-storetype", "JKS", "-keystore", file.toString(),
-                    "-storepass", "secret", "-keypass", "secret").start().waitFor()).isZero();
+                    "-storepass", "secret", "-keypass", "secret")).waitFor()).isZero();
         }
         keys = KeyStore.getInstance(file.toFile(), "secret".toCharArray());
         otherAuthority = keys.getCertificate("other");

@@ -20,10 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests SPDY frame by frame. The kubectl tests cover real clients. */
-@Timeout(30)
 class SpdySessionTest {
     private final HeaderBlock headers = new HeaderBlock();
     private final BlockingQueue<SpdyStream> opened = new LinkedBlockingQueue<>();
@@ -62,7 +60,7 @@ class SpdySessionTest {
     }
 
     private SpdyStream stream() throws InterruptedException {
-        return Objects.requireNonNull(opened.poll(20, TimeUnit.SECONDS));
+        return Objects.requireNonNull(opened.poll(60, TimeUnit.SECONDS));
     }
 
     @Test

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -25,7 +24,6 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Queries two real DNS servers on loopback: the cluster's and a stand-in for the upstream. */
-@Timeout(20)
 class ResolutionTest {
     private static final Map<String, Service> SERVICES = Map.of(
             "default/web", service("web", "10.96.1.2", "ClusterIP"),

@@ -26,6 +26,7 @@ import dev.highlander.controlplane.node.runtime.RuntimeContract;
 import dev.highlander.controlplane.node.runtime.Sharing;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.SystemMessages;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
@@ -219,7 +220,7 @@ class DockerRuntimeTest extends RuntimeContract {
                 assertThat(socket.getInputStream().readNBytes(7)).asString(UTF_8).isEqualTo("HTTP/1.");
             }
         });
-        assertThatThrownBy(() -> runtime.connect(pod, 8081)).hasMessageContaining("refused");
+        assertThatThrownBy(() -> runtime.connect(pod, 8081)).hasMessageContaining(SystemMessages.connectionRefused());
     }
 
     @Test
@@ -240,7 +241,7 @@ class DockerRuntimeTest extends RuntimeContract {
                         .withPeriodSeconds(1).withNewHttpGet().withPath("/id").withNewPort(8080).endHttpGet()
                         .endReadinessProbe().endContainer()
                         .endSpec().build()).create();
-                Pod ready = await().atMost(Duration.ofSeconds(60)).until(
+                Pod ready = await().until(
                         () -> client.pods().inNamespace("default").withName("served").get(),
                         pod -> pod.getStatus().getConditions() != null && pod.getStatus().getConditions().stream()
                                 .anyMatch(is -> is.getType().equals("Ready") && is.getStatus().equals("True")));
@@ -253,7 +254,7 @@ class DockerRuntimeTest extends RuntimeContract {
                             assertThat(image.getSizeBytes()).isPositive();
                         });
                 client.resource(ready).delete();
-                await().atMost(Duration.ofSeconds(60)).until(
+                await().until(
                         () -> client.pods().inNamespace("default").withName("served").get() == null);
             } finally {
                 agent.close();
@@ -280,7 +281,7 @@ class DockerRuntimeTest extends RuntimeContract {
         String image = "127.0.0.1:1/none";
         assertThat(runtime.image(attempt(0), new Image(image, Image.Policy.ALWAYS, List.of())))
                 .isEqualTo(new ImageState.Underway(true));
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(
+        await().untilAsserted(
                 () -> assertThat(missing(image, Image.Policy.ALWAYS)).isEqualTo("ErrImagePull"));
         assertThat(missing(image, Image.Policy.ALWAYS)).isEqualTo("ImagePullBackOff");
     }

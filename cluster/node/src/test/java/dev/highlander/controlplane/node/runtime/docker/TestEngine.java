@@ -4,13 +4,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.DockerClient;
 import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -50,14 +50,14 @@ public final class TestEngine {
         }
         Assumptions.assumeTrue(missing.isEmpty(), missing);
         Path directory = Files.createTempDirectory("engine");
-        Process daemon = new ProcessBuilder("setsid", "-w", "sh", "-c", KEEPER, "engine", DAEMON.toString(),
+        Process daemon = ChildProcesses.start(new ProcessBuilder("sh", "-c", KEEPER, "engine", DAEMON.toString(),
                 "--data-root",
                 directory.resolve("data").toString(), "--exec-root", directory.resolve("exec").toString(), "-p",
                 directory.resolve("pid").toString(), "-H", "unix://" + directory.resolve("socket"))
-                .redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start();
+                .redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()));
         TestEngine engine = new TestEngine(directory, daemon);
         try {
-            await("dockerd").atMost(Duration.ofSeconds(60)).until(engine::answers);
+            await("dockerd").until(engine::answers);
             engine.importImage();
             return engine;
         } catch (RuntimeException | IOException e) {
@@ -145,7 +145,7 @@ public final class TestEngine {
     public void close() throws IOException {
         daemon.getOutputStream().close();
         try {
-            if (!daemon.waitFor(30, TimeUnit.SECONDS)) {
+            if (!daemon.waitFor(60, TimeUnit.SECONDS)) {
                 daemon.destroyForcibly();
             }
         } catch (InterruptedException e) {

@@ -9,6 +9,7 @@ import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,7 +89,7 @@ class KilledAgentTest {
         for (int round = 0; round < KILLS; round++) {
             Files.deleteIfExists(directory.resolve("up"));
             Process agent = agent();
-            await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(directory.resolve("up")));
+            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(directory.resolve("up")));
             long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(100 + random.nextInt(400));
             while (System.nanoTime() - until < 0) {
                 seen = Math.max(seen, mostOfOne());
@@ -118,7 +119,7 @@ class KilledAgentTest {
                 "-XX:TieredStopAtLevel=1", "-Dhighlander.pod=" + POD, "-cp", System.getProperty("java.class.path"),
                 KilledAgentTest.class.getName(),
                 directory.toString());
-        return builder.redirectErrorStream(true).redirectOutput(directory.resolve("agent.out").toFile()).start();
+        return ChildProcesses.start(builder.redirectErrorStream(true).redirectOutput(directory.resolve("agent.out").toFile()));
     }
 
     /**

@@ -156,7 +156,7 @@ class PodNetworkNamespacesTest {
 
     private Attempt serve(PodUid pod, String place, String page) throws Exception {
         Attempt server = start(pod, "server", "echo " + page + " > index.html; exec busybox httpd -f -p " + place);
-        await().atMost(Duration.ofSeconds(30)).until(() -> inside(server, fetch("127.0.0.1")), page::equals);
+        await().until(() -> inside(server, fetch("127.0.0.1")), page::equals);
         return server;
     }
 

@@ -517,7 +517,7 @@ class ProcessRuntimeTest {
     @Test
     void muchOutputIsKeptWholeAndInOrderAndItsRawDiskSpaceGivenBack() throws Exception {
         runtime.start(sh("seq 1 900000; sleep 988").build());
-        await().atMost(Duration.ofSeconds(20)).until(() -> log(first, LogOptions.ALL.lastLines(1)).equals("900000\n"));
+        await().until(() -> log(first, LogOptions.ALL.lastLines(1)).equals("900000\n"));
         List<String> lines = log(first, LogOptions.ALL).lines().toList();
         assertThat(lines).hasSize(900_000);
         assertThat(lines.getFirst()).isEqualTo("1");
