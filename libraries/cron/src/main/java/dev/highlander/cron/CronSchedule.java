@@ -13,6 +13,11 @@ import java.util.Optional;
  * <p>It is either five fields (minute, hour, day of month, month, day of week), a macro such as {@code @daily}, or
  * {@code @every} with a Go duration. If either day field is {@code *}, both must match; otherwise one match is enough.
  * Sunday is 0, not 7.
+ *
+ * <pre>{@code
+ * CronSchedule weekdays = CronSchedule.parse("0 9 * * MON-FRI");
+ * Optional<Instant> next = weekdays.next(clock.instant(), ZoneId.of("Europe/Berlin"));
+ * }</pre>
  */
 public sealed interface CronSchedule permits FieldSchedule, IntervalSchedule {
     /** The five-field expression of each macro. */
@@ -38,18 +43,20 @@ public sealed interface CronSchedule permits FieldSchedule, IntervalSchedule {
         return FieldSchedule.parse(fields);
     }
 
-    /** The first scheduled time after an instant; empty if there is none within ten years. */
+    /** Returns the first scheduled time after an instant, or empty if there is none within ten years. */
     Optional<Instant> next(Instant after, ZoneId zone);
 
     /**
-     * The last scheduled time in a period.
+     * Returns the last scheduled time in a period.
      *
      * @param after the exclusive start, from which an {@code @every} interval counts
      * @param upTo the inclusive end
      */
     Optional<Instant> last(Instant after, Instant upTo, ZoneId zone);
 
-    /** The number of scheduled times in a period, defined as for {@link #last}, up to a limit of {@code most}. */
+    /**
+     * Returns the number of scheduled times in a period, defined as for {@link #last}, up to a limit of {@code most}.
+     */
     default int count(Instant after, Instant upTo, ZoneId zone, int most) {
         int count = 0;
         Optional<Instant> due = next(after, zone);

@@ -19,11 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Due when the clock on the wall shows a time that matches five fields.
+ * A five-field cron schedule, which is due whenever the local time matches its fields.
  *
- * <p>So what lies in the hour that spring leaves out is not due that day, and what lies in the hour that autumn repeats is due twice, as in
- * Kubernetes. The library has an opinion of its own on that; it is therefore asked for local times only, one stretch of constant offset after
- * the other.
+ * <p>As in Kubernetes, a time that daylight saving skips is not due that day, and a time that it repeats is due twice.
+ * The cron library treats these cases differently, so this class queries it separately for each period with a constant
+ * UTC offset.
  */
 final class FieldSchedule implements CronSchedule {
     private static final Duration HORIZON = Duration.ofDays(3653);
@@ -63,7 +63,10 @@ final class FieldSchedule implements CronSchedule {
         }
     }
 
-    /** What Kubernetes reads and the library does not: {@code ?} for {@code *}, and steps that leave the first value only. */
+    /**
+     * Rewrites syntax that Kubernetes accepts but the cron library does not: {@code ?} in place of {@code *}, and steps
+     * so large that only the first value matches.
+     */
     private static String plain(String field, int[] range) {
         List<String> parts = new ArrayList<>();
         for (String part : field.split(",", -1)) {

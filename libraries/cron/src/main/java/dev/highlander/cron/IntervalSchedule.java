@@ -6,9 +6,12 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Due again and again after the same time, in whole seconds, whatever the clock on the wall shows. */
+/**
+ * An {@code @every} schedule, which is due at a fixed interval of whole seconds. Time zones and daylight saving do not
+ * affect it.
+ */
 record IntervalSchedule(Duration interval) implements CronSchedule {
-    /** Makes it a second at least. */
+    /** Rounds the interval down to whole seconds, with a minimum of one second. */
     IntervalSchedule {
         interval = Duration.ofSeconds(Math.max(1, interval.toSeconds()));
     }

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A schedule in a time zone on which every time of day is due exactly once, also when daylight saving time begins or ends.
+ * A schedule in a time zone on which every time of day is due exactly once, also when daylight saving time begins or
+ * ends.
  *
  * <ul>
  * <li>A time that occurs twice is due at its first occurrence.
- * <li>A time that is skipped is due just after the change, one second later for each minute of the gap, so that times stay distinct and in order.
+ * <li>A time that is skipped is due just after the change, one second later for each minute of the gap, so that times
+ *     stay distinct and in order.
  * <li>A schedule that matches every hour, and {@code @every}, follow elapsed time and ignore the change.
  * </ul>
  */
@@ -41,7 +43,7 @@ public final class WallClockSchedule {
                 || matchesEveryHour(expression);
     }
 
-    /** The first due time after an instant, if there is one. */
+    /** Returns the first due time after an instant, if there is one. */
     public Optional<Instant> next(Instant after) {
         Optional<Instant> next = schedule.next(after, zone);
         if (followsElapsedTime) {
@@ -53,7 +55,10 @@ public final class WallClockSchedule {
         return next.map(regular -> skippedBetween(after, regular).orElse(regular));
     }
 
-    /** The due times in {@code (after, upTo]}, oldest first. Of a long span only the end is listed: at least three hours and two times. */
+    /**
+     * Returns the scheduled times in {@code (after, upTo]}, oldest first. For a long period it returns only the latest
+     * ones, which cover at least three hours and two scheduled times.
+     */
     public List<Instant> recent(Instant after, Instant upTo) {
         Instant from = upTo;
         for (int i = 0; i < 3; i++) {

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Keeps a replica that stood still from writing when it wakes up: no write leaves after its lease has ended, and each says for which shard and under which
- * name the replica acts, so that Highlander's API server refuses those that were on their way. Other servers ignore that.
+ * An HTTP interceptor that stops a replica from writing after its lease has expired, for example after a long pause.
+ *
+ * <p>It also adds the replica's shard and holder token to each write. Highlander's API server uses these headers to
+ * reject stale writes that were already in flight. Other API servers ignore them.
  */
 final class FencedWrites implements Interceptor {
     /** Understood by {@code ShardFence} of the API server. */
@@ -22,10 +24,10 @@ final class FencedWrites implements Interceptor {
     private final Supplier<Optional<Tenure>> tenure;
 
     /**
-     * For the writes of one replica.
+     * Creates the interceptor for one replica.
      *
      * @param shard its ShardInstance as {@code namespace/name}
-     * @param tenure nothing as long as it has not joined
+     * @param tenure supplies the replica's lease; empty until the replica has joined
      */
     FencedWrites(String shard, Supplier<Optional<Tenure>> tenure) {
         this.shard = shard;

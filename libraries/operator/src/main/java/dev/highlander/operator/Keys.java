@@ -6,12 +6,12 @@ import java.util.stream.Stream;
 
 /** All objects that an operator knows, regardless of their assignment. Usually this is an informer's cache. */
 public interface Keys {
-    /** The objects as currently known. */
+    /** Returns the objects as currently known. */
     Stream<? extends HasMetadata> all();
 
     /**
-     * Called when objects are assigned to this replica, which should reconcile each soon. Must not block. It is called again if it
-     * throws.
+     * Called when objects are assigned to this replica, which should reconcile each soon. Must not block. It is called
+     * again if it throws.
      *
      * @param gained selects those objects
      */

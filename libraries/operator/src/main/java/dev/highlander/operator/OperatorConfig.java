@@ -16,20 +16,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the ShardConfig by which the replicas of an operator find each other. */
+/** Reads the ShardConfig that the replicas of an operator share, and creates it if it does not exist. */
 final class OperatorConfig {
     private static final int MISSING = 404;
     private static final int THERE_ALREADY = 409;
-    /** As long as the lease of most operators that elect a leader. */
+    /** The lease duration in a new ShardConfig. Most operators use the same for leader election. */
     private static final String LEASE = "15s";
 
     private OperatorConfig() {}
 
     /**
-     * The replica's place in its config, which is made if there is none.
+     * Returns the settings for this replica's shard worker. Creates the ShardConfig if it does not exist.
      *
-     * @param kind what a new config divides; nothing if the operator finds its objects itself
-     * @throws IllegalStateException it cannot be had, with the reason and what to do
+     * @param kind the kind of object that a new ShardConfig selects; empty if the operator watches its objects itself
+     * @throws IllegalStateException if the ShardConfig is invalid, or cannot be read or created
      */
     static ShardWorker.Place place(KubernetesClient client, Replica replica,
             Optional<Class<? extends HasMetadata>> kind) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * One replica of an operator.
+ * The identity and connection settings of one replica of a sharded operator. Most operators use {@link #of(String)}.
  *
  * @param connection the client configuration for the API server
  * @param identity its ShardConfig and its own name
@@ -20,18 +20,18 @@ public record Replica(Config connection, Identity identity, Duration patience) {
     private static final int RANDOM_LETTERS = 8;
 
     /**
-     * This process as a replica. It connects as kubectl does, with a kubeconfig or the pod's service account. In a pod it has the
-     * pod's name; set {@code POD_UID} from {@code metadata.uid} so that a restarted container can resume at once. Elsewhere each
-     * process gets a new name.
+     * Returns the default settings for this process. It connects as kubectl does, with a kubeconfig or the pod's
+     * service account. In a pod it has the pod's name; set {@code POD_UID} from {@code metadata.uid} so that a
+     * restarted container can resume at once. Elsewhere each process gets a new name.
      *
-     * @param config the name of the ShardConfig through which the replicas find each other, in the connection's namespace; created
-     *            if it is missing
+     * @param config the name of the ShardConfig through which the replicas find each other, in the connection's
+     *     namespace; created if it is missing
      */
     public static Replica of(String config) {
         return of(config, Kubeconfigs.ambient());
     }
 
-    /** A copy with another connection. */
+    /** Like {@link #of(String)}, but uses the given connection settings. */
     public static Replica of(String config, Config connection) {
         return of(config, connection, System.getenv());
     }
@@ -46,14 +46,17 @@ public record Replica(Config connection, Identity identity, Duration patience) {
                 new Identity(namespace, config, name, variables.getOrDefault("POD_UID", ""), ""), PATIENCE);
     }
 
-    /** How long a replica that is shutting down waits for others to take its objects over. A {@link ShardedReconciler} then waits up to {@code processor.timeout} for
-     * reconciliations in flight. Keep the sum below the pod's grace period. */
+    /**
+     * Returns how long a replica that is shutting down waits for others to take its objects over. A
+     * {@link ShardedReconciler} then waits up to {@code processor.timeout} for reconciliations in flight. Keep the sum
+     * below the pod's grace period.
+     */
     public Duration shutdownTimeout() {
         return patience;
     }
 
     /**
-     * The former name of {@link #shutdownTimeout}.
+     * This method has been renamed.
      *
      * @deprecated use {@link #shutdownTimeout}
      */
@@ -63,12 +66,12 @@ public record Replica(Config connection, Identity identity, Duration patience) {
         return patience;
     }
 
-    /** The same replica with another {@link #shutdownTimeout}. */
+    /** Returns a copy with another {@link #shutdownTimeout}. */
     public Replica withShutdownTimeout(Duration timeout) {
         return new Replica(connection, identity, timeout);
     }
 
-    /** A copy with another name, which must be unique and stay the same across restarts. */
+    /** Returns a copy with another name, which must be unique and stay the same across restarts. */
     public Replica named(String name) {
         return new Replica(connection,
                 new Identity(identity.namespace(), identity.config(), name, identity.podUid(), identity.zone()),

@@ -9,7 +9,10 @@ public interface ShardAssignment {
     /** Registers objects that are to be reconciled when they are assigned to this replica. Call it before joining. */
     void follow(Keys keys);
 
-    /** Whether an object is assigned to this replica. Cheap enough to filter events; it does not check the lease, so it permits no work. */
+    /**
+     * Returns whether an object is assigned to this replica. Cheap enough to filter events; it does not check the
+     * lease, so it permits no work.
+     */
     boolean isMine(HasMetadata object);
 
     /**

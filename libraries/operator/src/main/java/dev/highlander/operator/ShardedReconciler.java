@@ -19,25 +19,27 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>An object is reconciled when it is assigned to this replica, and after each change. Different objects are reconciled
- * concurrently, and failures are retried. The ShardConfig sets concurrency, retries, timeouts, namespaces and labels. If it is
- * missing, one is created for the objects of this kind in its namespace.
+ * <p>An object is reconciled when it is assigned to this replica, and after each change. Different objects are
+ * reconciled concurrently, and failures are retried. The ShardConfig sets concurrency, retries, timeouts, namespaces
+ * and labels. If it is missing, one is created for the objects of this kind in its namespace.
  */
 public final class ShardedReconciler implements AutoCloseable {
     private final Shards shards;
 
     /** The client and fencing token of one reconciliation. */
     public interface Context {
-        /** The client for all writes. It rejects them once another replica may own the object. */
+        /** Returns the client for all writes. It rejects them once another replica may own the object. */
         KubernetesClient client();
 
-        /** The lease that the epoch belongs to. */
+        /** Returns the lease that the epoch belongs to. */
         LeaseName lease();
 
-        /** A fencing token for effects outside the cluster, higher than that of any earlier owner of the object. */
+        /**
+         * Returns a fencing token for effects outside the cluster, higher than that of any earlier owner of the object.
+         */
         Epoch epoch();
 
-        /** The number of this attempt, from 1. */
+        /** Returns the number of this attempt, from 1. */
         int attempt();
     }
 

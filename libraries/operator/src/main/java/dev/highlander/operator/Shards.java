@@ -19,8 +19,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This replica's membership in a sharded operator. Each object is assigned to exactly one replica, and objects move when a
- * replica joins, leaves or fails.
+ * This replica's membership in a sharded operator. Each object is assigned to exactly one replica, and objects move
+ * when a replica joins, leaves or fails.
  *
  * <p>Use it if the operator has its own reconcile loop:
  *
@@ -46,14 +46,14 @@ public final class Shards implements AutoCloseable {
     private final Replica replica;
     private final SystemTime time = new SystemTime("shards-timer");
     private final Share share;
-    /** Not fenced: it renews the very lease that the fence asks for. */
+    /** The client that renews the lease. It is not fenced, because it must also work after the lease has expired. */
     private final KubernetesClient own;
     private final KubernetesClient client;
     private volatile @Nullable Tenure tenure;
-    /** Of the thread that joins and closes. */
+    /** Used only by the thread that joins and closes. */
     private @Nullable ShardWorker worker;
 
-    /** A replica that has not joined yet. */
+    /** Creates a replica that has not joined yet. Call {@link #join(int)} to receive objects. */
     public Shards(Replica replica) {
         this.replica = replica;
         this.share = new Share(time::nanos);
@@ -68,7 +68,7 @@ public final class Shards implements AutoCloseable {
                 .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("shards", fence)).build();
     }
 
-    /** The objects that are assigned to this replica. */
+    /** Returns the objects that are assigned to this replica. */
     public ShardAssignment assignment() {
         return share;
     }
@@ -83,7 +83,10 @@ public final class Shards implements AutoCloseable {
         return share;
     }
 
-    /** The client to reconcile with. It sends no write after the replica's lease has ended. It is closed with this. */
+    /**
+     * Returns the client to reconcile with. It sends no write after the replica's lease has ended. It is closed with
+     * this.
+     */
     public KubernetesClient client() {
         return client;
     }
@@ -103,7 +106,7 @@ public final class Shards implements AutoCloseable {
         }, clock, InstantSource.system()));
     }
 
-    /** Starts what works for a shard. */
+    /** Starts the worker for this replica's shard. */
     @FunctionalInterface
     interface Start {
         ShardWorker worker(KubernetesClient client, ShardWorker.Place place, TimeSource time);
@@ -116,7 +119,7 @@ public final class Shards implements AutoCloseable {
         worker = joined;
     }
 
-    /** Whether the fence of {@link #client} knows by now for whom it writes. */
+    /** Returns whether {@link #client} already checks the replica's lease before each write. */
     boolean isFenced() {
         return tenure != null;
     }
@@ -129,7 +132,7 @@ public final class Shards implements AutoCloseable {
         }
     }
 
-    /** Leaves, and closes what it has opened. */
+    /** Hands this replica's objects over to the others, and closes the clients. */
     @Override
     public void close() {
         leave();

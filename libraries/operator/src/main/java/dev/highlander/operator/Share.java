@@ -36,10 +36,10 @@ public final class Share implements Duty, ShardAssignment {
     private final LongAdder processed = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final Map<Permit, HasMetadata> inWork = new ConcurrentHashMap<>();
-    /** The uids of own objects that could not be claimed. The operator is told of them again. */
+    /** The UIDs of assigned objects that could not be claimed yet. They are offered to the operator again. */
     private final Set<String> unclaimed = ConcurrentHashMap.newKeySet();
     private volatile Optional<Holding> holding = Optional.empty();
-    /** What the operator has been told of; of the thread that drives the membership alone. */
+    /** The slots that have been announced to the operator. Only the membership thread uses it. */
     private SlotSet told = SlotSet.NONE;
 
     private record Holding(Tenure tenure, KeyRule rule, Claims claims, int capacity, LoadMeter load) {
@@ -67,7 +67,7 @@ public final class Share implements Duty, ShardAssignment {
         return begin(tenure, rule, Claims.NONE, capacity);
     }
 
-    /** The same for keys that can change. */
+    /** Activates the assignment for objects whose keys can change, and which therefore need per-object claims. */
     Share begin(Tenure tenure, KeyRule rule, Claims claims, int capacity) {
         holding = Optional.of(new Holding(tenure, rule, claims, capacity, new LoadMeter(capacity, clock)));
         return this;
@@ -175,7 +175,7 @@ public final class Share implements Duty, ShardAssignment {
                 failed.sum(), List.of());
     }
 
-    /** Only who has begun can be asked what this is for. */
+    /** Returns the active assignment, or throws if this replica has not joined yet. */
     private Holding begun() {
         return holding.orElseThrow(() -> new IllegalStateException("this replica has not joined yet"));
     }

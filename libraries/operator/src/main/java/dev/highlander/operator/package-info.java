@@ -1,8 +1,9 @@
 /**
  * Sharded operators: all replicas are active, and each object is reconciled by exactly one of them.
  *
- * <p>Use {@link dev.highlander.operator.ShardedReconciler} with the fabric8 client, {@code sdk.ShardedOperator} with the Java Operator SDK, and
- * {@link dev.highlander.operator.Shards} with a reconcile loop of your own. See {@code docs/shards/operators.md}.
+ * <p>Use {@link dev.highlander.operator.ShardedReconciler} with the fabric8 client, {@code sdk.ShardedOperator} with
+ * the Java Operator SDK, and {@link dev.highlander.operator.Shards} with a reconcile loop of your own. See
+ * {@code docs/shards/operators.md}.
  */
 @NullMarked
 @Supported

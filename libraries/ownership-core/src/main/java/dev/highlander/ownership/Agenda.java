@@ -1,22 +1,25 @@
 package dev.highlander.ownership;
 
-/** When an elector has to do what: instants in nanoseconds, {@link #NEVER} for what is not due. */
+/**
+ * The times at which an elector's next actions are due, such as renewing the lease. Each is a reading of the elector's
+ * clock in nanoseconds, or {@link #NEVER} if the action is not scheduled.
+ */
 final class Agenda {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** Waiting: ask for the lease. */
+    /** When a waiting elector next requests the lease. */
     long ask = NEVER;
-    /** Releasing: repeat a release that failed. */
+    /** When to retry a failed release. */
     long release = NEVER;
-    /** Holding: renew. */
+    /** When the holder next renews the lease. */
     long renew = NEVER;
-    /** Raising: show the target the epoch (again). */
+    /** When to raise the fence, or to retry that. */
     long raise = NEVER;
-    /** Raising: leave the lease to others. */
+    /** When to stop trying to raise the fence, and release the lease. */
     long giveWay = NEVER;
-    /** Releasing and lost: stop waiting for what is in flight. */
+    /** When to stop waiting for running actions, after a loss or during a hand-over. */
     long endDrain = NEVER;
-    /** Holding: the ownership is over. */
+    /** When the ownership ends, unless the lease is renewed. */
     long deadline = NEVER;
 
     /** The next instant at which something is due. */

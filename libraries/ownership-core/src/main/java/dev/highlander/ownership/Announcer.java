@@ -3,13 +3,16 @@ package dev.highlander.ownership;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/** Tells log and listener of what happens, in order, one call at a time; whatever a listener throws is logged and stops nothing. */
+/**
+ * Logs an elector's events and passes them to its listener, in order and one call at a time. If the listener throws an
+ * exception, it is logged and later events are still delivered.
+ */
 final class Announcer {
     private final ElectorConfig config;
     private final OwnershipListener listener;
     private final Logger log;
     private final SerialQueue queue;
-    /** The level of what happens as planned. */
+    /** The log level of routine events. */
     private final Level routine;
 
     Announcer(ElectorConfig config, OwnershipListener listener, ElectorContext context, Level routine) {
@@ -41,7 +44,7 @@ final class Announcer {
         }
     }
 
-    /** Tells of a loss and then, when the listener has returned, the elector. */
+    /** Notifies the listener of a loss, and runs {@code afterwards} once the listener has returned. */
     void lost(Ownership lost, Loss loss, Runnable afterwards) {
         log.atLevel(loss.planned() ? routine : Level.INFO).log("lease={} holder={} epoch={} event=lost reason={}",
                 config.lease(), lost.holder(), lost.epoch(), loss);
@@ -74,7 +77,7 @@ final class Announcer {
         announce("regressed", () -> listener.regressed(regression));
     }
 
-    /** Runs something at the top of a loop: one failure must not stop what comes after it. */
+    /** Runs a task and logs any failure, so that later tasks still run. */
     void guarded(String what, Runnable task) {
         try {
             task.run();

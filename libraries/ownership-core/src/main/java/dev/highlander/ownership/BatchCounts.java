@@ -1,7 +1,7 @@
 package dev.highlander.ownership;
 
 /**
- * The counters of a {@link BatchingLeaseStore}. All but {@code waiting} only grow.
+ * The counters of a {@link BatchingLeaseStore}. {@code waiting} is a gauge, and the others are running totals.
  *
  * @param batches batches sent
  * @param steps requests sent in them

@@ -5,14 +5,15 @@ import java.time.Duration;
 /**
  * The limits of a {@link BatchingLeaseStore}.
  *
- * @param window how long a renewal may wait to be batched with others: zero to 100 ms, 2 ms by default. Other requests never
- *            wait
+ * @param window how long a renewal may wait to be batched with others: zero to 100 ms, 2 ms by default. Other requests
+ *     never wait
  * @param batch the maximum number of requests in a batch: 1 to 10,000, 512 by default
- * @param lanes the maximum number of batches in flight: 1 to 64, 4 by default. With more than one, renewals never occupy all of
- *            them, so that a hand-over need not wait
- * @param waiting the maximum number of queued requests: at least 1, 100,000 by default. Further ones are rejected at once
- * @param answerTime see {@link #responseTimeout}: 10 ms to 10 min, 10 s by default. The store should have a shorter timeout of
- *            its own
+ * @param lanes the maximum number of batches in flight: 1 to 64, 4 by default. With more than one, renewals never
+ *     occupy all of them, so that a hand-over need not wait
+ * @param waiting the maximum number of queued requests: at least 1, 100,000 by default. Further ones are rejected at
+ *     once
+ * @param answerTime see {@link #responseTimeout}: 10 ms to 10 min, 10 s by default. The store should have a shorter
+ *     timeout of its own
  */
 public record BatchLimits(Duration window, int batch, int lanes, int waiting, Duration answerTime) {
     private static final BatchLimits DEFAULTS = new BatchLimits(Duration.ofMillis(2), 512, 4, 100_000,
@@ -31,13 +32,13 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
         }
     }
 
-    /** The timeout of a batch, after which its requests fail. */
+    /** Returns the timeout of a batch, after which its requests fail. */
     public Duration responseTimeout() {
         return answerTime;
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #responseTimeout}
      */
@@ -47,38 +48,38 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
         return answerTime;
     }
 
-    /** The defaults, which suit a store on the network. */
+    /** Returns the defaults, which suit a store on the network. */
     public static BatchLimits defaults() {
         return DEFAULTS;
     }
 
-    /** A copy with this window. */
+    /** Returns a copy with this window. */
     public BatchLimits withWindow(Duration other) {
         return new BatchLimits(other, batch, lanes, waiting, answerTime);
     }
 
-    /** A copy with batches of this size at most. */
+    /** Returns a copy with batches of this size at most. */
     public BatchLimits withBatch(int other) {
         return new BatchLimits(window, other, lanes, waiting, answerTime);
     }
 
-    /** A copy with this maximum number of batches in flight. */
+    /** Returns a copy with this maximum number of batches in flight. */
     public BatchLimits withLanes(int other) {
         return new BatchLimits(window, batch, other, waiting, answerTime);
     }
 
-    /** A copy with this queue limit. */
+    /** Returns a copy with this queue limit. */
     public BatchLimits withWaiting(int other) {
         return new BatchLimits(window, batch, lanes, other, answerTime);
     }
 
-    /** A copy with this response timeout. */
+    /** Returns a copy with this response timeout. */
     public BatchLimits withResponseTimeout(Duration other) {
         return new BatchLimits(window, batch, lanes, waiting, other);
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #withResponseTimeout}
      */

@@ -12,19 +12,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which steps go together, and when: the pure part of {@link BatchingLeaseStore}.
+ * Decides which lease requests a {@link BatchingLeaseStore} sends together, and when. It does no I/O.
  *
  * <ol>
- * <li>The steps of one lease stand in a line. As long as one of them is under way, those behind it wait: so they are carried out in the
- * order in which they came, however many batches are under way.
- * <li>A line in which nothing but renewals wait is <em>patient</em>: it leaves when its window has passed, or when there are enough for
- * a full batch. Any other line is <em>urgent</em> and leaves as soon as a lane is free.
- * <li>Where there are several lanes, renewals are never in all of them.
- * <li>A step that is asked for again while it still waits is the same step: whoever asks hears its answer. That holds for all but
- * releases, whose answer tells who of two was first.
+ * <li>Each lease has its own queue of requests, which the code calls a line of steps. While one request is in flight,
+ *     the later ones wait. So a lease's requests are executed in order, even with several batches in flight.
+ * <li>A queue that holds only renewals waits until the batching window has passed or a batch is full. Any other queue
+ *     is urgent, and is sent as soon as a lane is free. A lane carries one batch at a time.
+ * <li>If there are several lanes, renewals never occupy all of them.
+ * <li>If a request equals the last one in its queue, the two are merged and both callers get the same response.
+ *     Releases are not merged, because their response tells which one came first.
  * </ol>
  *
- * <p>Instants are nanoseconds of one monotonic clock. Not thread-safe.
+ * <p>Times are nanoseconds of one monotonic clock. Not thread-safe.
  */
 final class BatchQueue {
     private final BatchLimits limits;
@@ -42,7 +42,7 @@ final class BatchQueue {
         this.window = limits.window().toNanos();
     }
 
-    /** Whether this many more steps may wait. */
+    /** Whether the queue has room for this many more requests. */
     boolean hasRoomFor(int steps) {
         return steps <= limits.waiting() - waiting;
     }
@@ -55,7 +55,7 @@ final class BatchQueue {
         return merged;
     }
 
-    /** Takes a step in; the answer goes to what is returned. */
+    /** Queues a request, and returns the future of its response. */
     CompletableFuture<LeaseAnswer> add(LeaseRequest request, long now) {
         Line line = lines.computeIfAbsent(request.lease(), ignored -> new Line());
         Step last = line.waiting.peekLast();
@@ -73,7 +73,7 @@ final class BatchQueue {
         return step.caller;
     }
 
-    /** The next batch to be sent now, which then is under way; null if nothing is to be sent now. */
+    /** Returns the next batch and marks it as in flight, or returns null if none is due. */
     @Nullable
     Batch next(long now) {
         boolean withPatient = patientAreDue(now);
@@ -91,12 +91,12 @@ final class BatchQueue {
         return new Batch(steps, withPatient);
     }
 
-    /** When {@link #next} is to be asked again though nothing else has happened; {@link Agenda#NEVER} if it needn't. */
+    /** Returns when the batching window ends and {@link #next} must be called again, or {@link Agenda#NEVER}. */
     long wakeAt() {
         return patient.isEmpty() || !laneForPatient() ? Agenda.NEVER : patient.getFirst().readySince + window;
     }
 
-    /** Notes that a batch is not under way any more. */
+    /** Records that a batch is no longer in flight. */
     void done(Batch batch, long now) {
         busyLanes--;
         lanesWithPatient -= batch.withPatient ? 1 : 0;
@@ -113,7 +113,7 @@ final class BatchQueue {
         }
     }
 
-    /** Takes out everything that waits. */
+    /** Removes and returns all queued requests. */
     List<Step> clear() {
         List<Step> left = new ArrayList<>(waiting);
         for (Line line : lines.values()) {
@@ -157,10 +157,12 @@ final class BatchQueue {
         }
     }
 
-    /** Steps that go together, and whether patient ones are among them. */
+    /**
+     * Requests that are sent together. {@code withPatient} tells whether they include renewals that could have waited.
+     */
     record Batch(List<Step> steps, boolean withPatient) {}
 
-    /** The steps of one lease that have not been answered. */
+    /** The queued and in-flight requests of one lease. */
     private static final class Line {
         final ArrayDeque<Step> waiting = new ArrayDeque<>(2);
         int underWay;
@@ -168,7 +170,7 @@ final class BatchQueue {
         long readySince;
     }
 
-    /** A step and who wants to hear its answer. */
+    /** A request and the future of its response. */
     static final class Step {
         final LeaseRequest request;
         final CompletableFuture<LeaseAnswer> caller = new CompletableFuture<>();

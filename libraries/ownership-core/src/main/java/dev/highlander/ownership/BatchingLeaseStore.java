@@ -15,16 +15,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the requests of many electors, so that thousands of leases cost a few round trips a second. Thread-safe; never
- * blocks.
+ * Batches the requests of many electors, so that thousands of leases cost a few round trips a second. Thread-safe;
+ * never blocks.
  *
- * <p>Renewals are collected for a short window, or while all lanes are busy. Every other request is sent at once.
- * {@link BatchLimits} has the limits; when the queue is full, requests fail with {@link LeaseStoreException} and electors back
- * off.
+ * <p>Renewals are collected for a short window, or while the maximum number of batches is in flight. Every other
+ * request is sent at once. {@link BatchLimits} has the limits; when the queue is full, requests fail with
+ * {@link LeaseStoreException} and electors back off.
  *
- * <p>Requests on one lease are executed in the order of their submission. A failed batch fails each of its requests. The
- * requests of one {@link #submit} may go into different batches. Queueing cannot extend a holder's deadline, which counts from
- * before the submission.
+ * <p>Requests on one lease are executed in the order of their submission. A failed batch fails each of its requests.
+ * The requests of one {@link #submit} may go into different batches. Queueing cannot extend a holder's deadline, which
+ * counts from before the submission.
  *
  * <p>Subscriptions to {@link #changes} that are made within one window share a subscription at the store.
  */
@@ -47,7 +47,7 @@ public final class BatchingLeaseStore implements LeaseStore {
     private long failed;
     private long refused;
 
-    /** Batches with {@link BatchLimits#defaults()}. */
+    /** Wraps a store, with the {@linkplain BatchLimits#defaults() default limits}. */
     public BatchingLeaseStore(LeaseStore store, TimeSource time) {
         this(store, time, BatchLimits.defaults());
     }
@@ -55,8 +55,9 @@ public final class BatchingLeaseStore implements LeaseStore {
     /**
      * Batches the requests to a store.
      *
-     * @param store is closed with this
-     * @param time for the window and timeouts; not a coarse one, since the window is short
+     * @param store the underlying store, which is closed when this one is
+     * @param time the clock for the batching window and timeouts; do not pass a {@code CoarseTime}, because the window
+     *     is short
      */
     public BatchingLeaseStore(LeaseStore store, TimeSource time, BatchLimits limits) {
         this.store = store;
@@ -97,7 +98,7 @@ public final class BatchingLeaseStore implements LeaseStore {
         return changes.subscribe(leases, listener);
     }
 
-    /** The counters so far. */
+    /** Returns the counters so far. */
     public BatchCounts counts() {
         lock.lock();
         try {
@@ -131,7 +132,7 @@ public final class BatchingLeaseStore implements LeaseStore {
         store.close();
     }
 
-    /** Takes all steps in, or none and says why. */
+    /** Queues all requests and returns null, or queues none and returns the error. */
     private @Nullable LeaseStoreException add(List<LeaseRequest> batch, List<CompletableFuture<LeaseAnswer>> answers) {
         lock.lock();
         try {
@@ -154,7 +155,7 @@ public final class BatchingLeaseStore implements LeaseStore {
         }
     }
 
-    /** Sends what is to be sent now, unless another thread is at it, which then sends this, too. */
+    /** Sends the batches that are due. If another thread is already sending, that thread sends these too. */
     private void send() {
         lock.lock();
         try {
@@ -178,7 +179,7 @@ public final class BatchingLeaseStore implements LeaseStore {
         }
     }
 
-    /** Whatever has gone wrong (a time source that is closed, say), the next step is to be tried. */
+    /** Lets the next request start sending again after a failure, such as a closed time source. */
     private void stopSending() {
         lock.lock();
         try {
@@ -222,7 +223,7 @@ public final class BatchingLeaseStore implements LeaseStore {
         }
     }
 
-    /** A batch was answered or has failed; what is heard of it later counts no more. */
+    /** Completes a batch with its responses or its failure. Any later outcome of the batch is ignored. */
     private void land(Flight flight, @Nullable List<LeaseAnswer> heard, @Nullable Throwable failure) {
         Throwable reason = reason(flight, heard, failure);
         lock.lock();
@@ -267,7 +268,9 @@ public final class BatchingLeaseStore implements LeaseStore {
         }
     }
 
-    /** Sets the timer for the window's end, unless the one that runs comes early enough. Under the lock. */
+    /**
+     * Sets the timer for the end of the window, unless it is already set to fire earlier. The caller holds the lock.
+     */
     private void arm() {
         long wakeAt = queue.wakeAt();
         if (wakeAt < armedAt && !closed) {

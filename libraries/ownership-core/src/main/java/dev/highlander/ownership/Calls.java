@@ -6,10 +6,10 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests whose answers have not been heard.
+ * Tracks the requests that an elector has sent to the store and that have no response yet.
  *
- * <p>One of them is awaited, with a time-out. Those that were given up stay known for a while, because a late answer still is
- * true of the instant at which its request was sent. An answer is used once: doubles find nothing here.
+ * <p>The elector waits for one request at a time, with a timeout. The last few requests that timed out are remembered
+ * too, because a late response is still valid when counted from the time of sending. A duplicate response is ignored.
  */
 final class Calls {
     private static final int REMEMBERED = 8;
@@ -20,10 +20,10 @@ final class Calls {
     private long awaited = NONE;
     private long awaitedUntil;
 
-    /** A request and the instant before it left. */
+    /** A request, and the time just before it was sent. */
     record Call(long number, LeaseRequest request, long sent) {}
 
-    /** Notes that a request leaves now and nobody waits for its answer. */
+    /** Records a request whose response the elector does not wait for, and returns its number. */
     long send(LeaseRequest request, long now) {
         if (unheard.size() == REMEMBERED) {
             unheard.removeFirst();
@@ -32,7 +32,7 @@ final class Calls {
         return lastNumber;
     }
 
-    /** Notes that a request leaves now and is to be answered before {@code until}. */
+    /** Records a request that times out at {@code until}, and returns its number. */
     long await(LeaseRequest request, long now, long until) {
         awaited = send(request, now);
         awaitedUntil = until;
@@ -72,7 +72,7 @@ final class Calls {
         return awaitedUntil;
     }
 
-    /** Nobody waits any more; late answers are still recognised. */
+    /** Stops waiting for the current request. A late response is still recognized. */
     void giveUp() {
         awaited = NONE;
     }

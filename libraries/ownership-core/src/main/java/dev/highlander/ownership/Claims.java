@@ -1,6 +1,10 @@
 package dev.highlander.ownership;
 
-/** An elector's present claim with the epoch it was granted, and the highest epoch known that is not its own. */
+/**
+ * Tracks an elector's current claim, which is the {@link HolderId} under which it requests the lease, and the epoch
+ * that this claim was granted. It also remembers the highest epoch of any other claim, to detect a store that has lost
+ * data.
+ */
 final class Claims {
     private final ElectorRules rules;
     private int number = 1;
@@ -18,7 +22,7 @@ final class Claims {
         return holder;
     }
 
-    /** What the present claim was granted, {@link Epoch#NONE} before that. */
+    /** Returns the current claim's epoch, or {@link Epoch#NONE} before it is granted. */
     Epoch epoch() {
         return epoch;
     }
@@ -27,14 +31,16 @@ final class Claims {
         return known;
     }
 
-    /** Gives the present claim up for a new one, to which the old one's epoch is as foreign as anybody's. */
+    /** Starts a new claim. The old claim's epoch now counts as another holder's. */
     void next() {
         learn(epoch);
         epoch = Epoch.NONE;
         holder = rules.claim(++number);
     }
 
-    /** Notes that the present claim was granted; false if the epoch is not above what is known: the store has lost data. */
+    /**
+     * Records a grant. Returns false if its epoch is not above the known one, which means that the store has lost data.
+     */
     boolean grant(Epoch granted) {
         epoch = granted;
         rules.observe(granted);
@@ -48,8 +54,8 @@ final class Claims {
     }
 
     /**
-     * Whether a request was the present claim's. What was said to an older one doesn't count: it may name the present claim's own
-     * epoch as another's.
+     * Whether a request belongs to the current claim. Responses to older claims must be ignored, because they may
+     * report the current claim as another holder.
      */
     boolean isOurs(Calls.Call call) {
         return switch (call.request()) {

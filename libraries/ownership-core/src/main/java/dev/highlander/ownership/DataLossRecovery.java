@@ -1,17 +1,21 @@
 package dev.highlander.ownership;
 
 /**
- * What an elector does in the state {@link ElectorState#REGRESSED}: it was granted an epoch that is not above a known one, so the store has
- * lost data, and an owner that the store forgot may still be acting.
+ * Repairs a store that has lost data, while the elector is in the state {@link ElectorState#REGRESSED}.
+ *
+ * <p>The elector notices the loss when it is granted an epoch that is not higher than one it already knows. An owner
+ * that the store has forgotten may still be working, so the elector proceeds as follows:
  *
  * <ol>
- * <li>Keep the lease without acting until that owner's deadline has passed, so that nobody else acts either.
- * <li>Keep it by repeating the acquisition, the first time at once. A store may tie a first grant or a renewal to this process, whose death
- * would then end the wait; a repeated acquisition lasts for its TTL in any case.
- * <li>Raise the store's epoch to the known one. That takes the lease from whoever holds it, so it is done only while the claim stands.
+ * <li>It holds the lease without acting until that owner's deadline has passed. This keeps other candidates out too.
+ * <li>It extends the lease by acquiring it again instead of renewing it, the first time immediately. A store may free a
+ *     newly granted or renewed lease when this process dies, which would cut the wait short. A repeated acquisition
+ *     always lasts for its TTL.
+ * <li>It raises the store's epoch to the known one. That revokes the lease from its holder, so the elector does it only
+ *     while it is that holder.
  * </ol>
  *
- * <p>Pure, with the instants of {@link ElectorCore}, which sends the requests and leaves the state. Not thread-safe.
+ * <p>This class only decides. {@link ElectorCore} supplies the time and sends the requests. Not thread-safe.
  */
 final class DataLossRecovery {
     private final ElectorRules rules;
@@ -52,12 +56,12 @@ final class DataLossRecovery {
                 : new LeaseRequest.Acquire(config.lease(), claims.holder(), config.ttl());
     }
 
-    /** The store has prolonged the claim on a request that left at {@code sent}. */
+    /** Records that the store extended the lease, in response to a request that was sent at {@code sent}. */
     void prolonged(long sent, long now) {
         reacquireAt = Math.max(now, rules.renewAt(sent));
     }
 
-    /** A request has failed. */
+    /** Schedules the retry of a failed request. */
     void retryAt(long again) {
         reacquireAt = again;
         advanceAt = Math.max(again, forgottenOwnerEnds);

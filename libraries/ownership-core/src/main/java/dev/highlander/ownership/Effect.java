@@ -1,26 +1,29 @@
 package dev.highlander.ownership;
 
-/** What an {@link ElectorCore} wants done, in order. */
+/**
+ * An output of the {@link ElectorCore} state machine, such as sending a request or notifying the listener. The
+ * {@link Elector} executes the effects in order.
+ */
 sealed interface Effect {
-    /** Send this to the store and report the outcome under this number. */
+    /** Send a request to the store, and report its outcome under this call number. */
     record Send(long call, LeaseRequest request) implements Effect {}
 
-    /** Show the target this epoch and report the outcome. */
+    /** Raise the fence to this epoch, and report the outcome. */
     record Raise(HolderId holder, Epoch epoch) implements Effect {}
 
     /** Announce that this process is the owner. */
     record Gain(HolderId holder, Epoch epoch) implements Effect {}
 
-    /** Announce that it is not; nothing new may begin. Report when everything begun has ended. */
+    /** Announce that the ownership has ended, reject new actions, and report when the running ones have finished. */
     record Lose(Loss loss) implements Effect {}
 
-    /** Tell that renewals fail while the lease still stands. */
+    /** Announce that renewals are failing, although the lease is still held. */
     record Degrade(String reason) implements Effect {}
 
-    /** Tell that renewals succeed again. */
+    /** Announce that renewals succeed again. */
     record Recover() implements Effect {}
 
-    /** Tell that the store has lost data. */
+    /** Announce that the store has lost data. */
     record Regress(EpochRegression regression) implements Effect {}
 
     /** The elector has stopped; nothing follows but best-effort releases. */

@@ -28,7 +28,8 @@ import org.slf4j.event.Level;
  * }
  * }</pre>
  *
- * <p>It has no thread of its own; it runs on the time source's timer, the store's threads and the listeners' executor. Thread-safe.
+ * <p>It has no thread of its own; it runs on the time source's timer, the store's threads and the listeners' executor.
+ * Thread-safe.
  */
 public final class Elector implements AutoCloseable {
     private static final Duration TROUBLE_LOG_INTERVAL = Duration.ofMinutes(1);
@@ -67,7 +68,10 @@ public final class Elector implements AutoCloseable {
         this.core = new ElectorCore(rules);
     }
 
-    /** Starts an elector with the {@linkplain ElectorContext#of default context}: no fence, and listeners on platform threads. */
+    /**
+     * Starts an elector with the {@linkplain ElectorContext#of default context}: no fence, and listeners on platform
+     * threads.
+     */
     public static Elector start(ElectorConfig config, LeaseStore store, TimeSource time, OwnershipListener listener) {
         return start(config, ElectorContext.of(store, time), listener);
     }
@@ -84,9 +88,10 @@ public final class Elector implements AutoCloseable {
     }
 
     /**
-     * Runs a task on its own thread whenever this process holds the lease, and interrupts it when the lease is lost. When the task
-     * returns while it holds the lease, the elector stops. If it ends in any other way, the lease is handed over and this process stays a
-     * candidate. The context's listener executor is not used, so the interrupt does not wait for it.
+     * Runs a task on its own thread whenever this process holds the lease, and interrupts it when the lease is lost.
+     * When the task returns while it holds the lease, the elector stops. If it ends in any other way, the lease is
+     * handed over and this process stays a candidate. The context's listener executor is not used, so the interrupt
+     * does not wait for it.
      *
      * @param config the lease, the holder's name and the timing
      * @param context the store, clock and fence, which must outlive the elector
@@ -129,13 +134,13 @@ public final class Elector implements AutoCloseable {
         return elector;
     }
 
-    /** The current ownership, if any. It may end at once, so check {@link Ownership#isHeld} before acting. */
+    /** Returns the current ownership, if any. It may end at once, so check {@link Ownership#isHeld} before acting. */
     public Optional<Ownership> ownership() {
         Ownership held = ownership;
         return held != null && held.isHeld() ? Optional.of(held) : Optional.empty();
     }
 
-    /** Whether this process is the owner at this instant. */
+    /** Returns whether this process is the owner at this instant. */
     public boolean isOwner() {
         return ownership().isPresent();
     }
@@ -143,7 +148,7 @@ public final class Elector implements AutoCloseable {
     /**
      * Waits until this process is the owner.
      *
-     * @throws InterruptedException if interrupted; the elector goes on
+     * @throws InterruptedException if interrupted; the elector remains a candidate
      * @throws IllegalStateException if the elector is closed
      */
     public Ownership await() throws InterruptedException {
@@ -163,9 +168,9 @@ public final class Elector implements AutoCloseable {
     /**
      * Waits until this process is the owner, with a timeout.
      *
-     * @param longest how long to wait, by the machine's clock
-     * @return the ownership, or nothing if the time has passed
-     * @throws InterruptedException if interrupted; the elector goes on
+     * @param longest the timeout, by the system clock
+     * @return the ownership, or empty after the timeout
+     * @throws InterruptedException if interrupted; the elector remains a candidate
      * @throws IllegalStateException if the elector is closed
      */
     public Optional<Ownership> await(Duration longest) throws InterruptedException {
@@ -187,7 +192,7 @@ public final class Elector implements AutoCloseable {
         }
     }
 
-    /** A snapshot of its state. */
+    /** Returns a snapshot of the elector's state. */
     public ElectorStatus status() {
         lock.lock();
         try {
@@ -203,7 +208,7 @@ public final class Elector implements AutoCloseable {
     /**
      * Releases the lease to any other candidate, and stays a candidate. Does nothing if this process is not the holder.
      *
-     * @return completes when the lease is released, or was lost on the way
+     * @return completes when the lease is released, or was lost in the meantime
      */
     public CompletionStage<Void> handOver() {
         return release(null);
@@ -213,7 +218,7 @@ public final class Elector implements AutoCloseable {
      * Releases the lease, and reserves it briefly for one successor.
      *
      * @param successor the configured name of the holder that is to be next
-     * @return completes when the lease is released, or was lost on the way
+     * @return completes when the lease is released, or was lost in the meantime
      */
     public CompletionStage<Void> handOver(String successor) {
         return release(successor);
@@ -235,9 +240,9 @@ public final class Elector implements AutoCloseable {
     }
 
     /**
-     * Releases the lease and leaves the election. It waits for the listener, for running actions and for the release, each within
-     * its timeout. An interrupt ends only the wait. Idempotent. A listener must call {@link #stop} instead, or it would wait for
-     * itself.
+     * Releases the lease and leaves the election. It waits for the listener, for running actions and for the release,
+     * each within its timeout. An interrupt ends only the wait. Idempotent. A listener must call {@link #stop} instead,
+     * or it would wait for itself.
      */
     @Override
     public void close() {
@@ -258,7 +263,7 @@ public final class Elector implements AutoCloseable {
         return stopped.isDone();
     }
 
-    /** How long closing waits at most. */
+    /** Returns how long closing waits at most. */
     Duration closingTime() {
         Duration work = config.drain().compareTo(config.ttl()) > 0 ? config.drain() : config.ttl();
         return work.plus(config.renewal()).plusSeconds(1);
@@ -288,7 +293,7 @@ public final class Elector implements AutoCloseable {
         }
     }
 
-    /** Hands the lease over, unless it is a later claim's by now. */
+    /** Hands the lease over, if it is still held under this claim. */
     private void resign(HolderId claim) {
         step(() -> {
             Ownership held = ownership;
@@ -298,7 +303,10 @@ public final class Elector implements AutoCloseable {
         });
     }
 
-    /** Lets nothing more begin, and says when what has begun is over. Under the lock. */
+    /**
+     * Rejects new actions, and returns the time by which the running ones should have finished. The caller holds the
+     * lock.
+     */
     private long closeHeld() {
         Ownership held = ownership;
         return held == null ? 0 : held.close() - origin;
@@ -321,7 +329,10 @@ public final class Elector implements AutoCloseable {
         step(() -> input);
     }
 
-    /** Feeds the core, shows what has changed, and does what it wants done unless another thread is at it already. */
+    /**
+     * Passes an input to the state machine and executes the resulting effects, unless another thread is already
+     * executing effects.
+     */
     private void step(Supplier<Input> input) {
         lock.lock();
         try {
@@ -341,7 +352,9 @@ public final class Elector implements AutoCloseable {
         perform();
     }
 
-    /** Shows an effect's part that others see at once, and returns the part that is done without the lock. */
+    /**
+     * Applies an effect's state changes under the lock, and returns the rest of its work, to be run without the lock.
+     */
     private Runnable prepare(Effect effect) {
         return switch (effect) {
             case Effect.Send(long call, LeaseRequest request) -> () -> send(call, request);
@@ -384,7 +397,7 @@ public final class Elector implements AutoCloseable {
         };
     }
 
-    /** Keeps what others see in step with the core. */
+    /** Updates the ownership and any pending hand-over from the state machine. */
     private void refresh() {
         if (core.state() != ElectorState.RELEASING && !handOver.isDone()) {
             CompletableFuture<Void> over = handOver;
@@ -483,7 +496,7 @@ public final class Elector implements AutoCloseable {
         return held;
     }
 
-    /** Sets the timer, unless the one that runs comes early enough: it then ticks and is set anew. */
+    /** Sets the timer, unless it is already set to fire earlier. */
     private void arm() {
         long wakeAt = core.wakeAt();
         if (wakeAt < armedAt) {

@@ -5,18 +5,25 @@ import java.time.Duration;
 /**
  * An elector's settings: the lease, the holder's name and the timing.
  *
+ * <p>For example, with these settings another process takes over about five seconds after a crash:
+ *
+ * <pre>{@code
+ * ElectorConfig config = ElectorConfig.builder("reports", "node-a").ttl(Duration.ofSeconds(5)).build();
+ * }</pre>
+ *
  * @param lease the lease's name
  * @param holder the holder's name; two electors with the same name still exclude each other
  * @param ttl how long the lease lasts without renewal: at least 500 ms, 15 s by default
- * @param renewal the renewal interval: at most half of {@code ttl} after drift and margin; a third of {@code ttl} by default
+ * @param renewal the renewal interval: at most half of {@code ttl} after drift and margin; a third of {@code ttl} by
+ *     default
  * @param drift the fraction by which the holder's and the store's clock rates may differ: 0 to 0.2, 0.01 by default
  * @param margin subtracted from each deadline, for the time between a check and the action; by default a fiftieth of
- *            {@code ttl}, and at most 100 ms
- * @param drain how long a planned hand-over waits for the listener, 10 s by default. It also waits for running actions until
- *            their bounds, and never past the deadline
+ *     {@code ttl}, and at most 100 ms
+ * @param drain how long a planned hand-over waits for the listener, 10 s by default. It also waits for running actions
+ *     for the time that each has declared, but never past the lease's deadline
  * @param courtesy see {@link #successorGracePeriod}; a tenth of {@code ttl} by default
- * @param priority 0 to 9. With 9, the default, a candidate tries as soon as the lease is free; each step lower waits another 20
- *            ms
+ * @param priority 0 to 9. With 9, the default, a candidate tries as soon as the lease is free; each step lower waits
+ *     another 20 ms
  */
 public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Duration renewal, double drift,
         Duration margin,
@@ -47,23 +54,23 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         }
     }
 
-    /** The defaults for this lease and holder. */
+    /** Returns the defaults for this lease and holder. */
     public static ElectorConfig of(String lease, String holder) {
         return builder(lease, holder).build();
     }
 
-    /** A builder with the defaults for this lease and holder. */
+    /** Returns a builder with the defaults for this lease and holder. */
     public static Builder builder(String lease, String holder) {
         return new Builder(LeaseName.of(lease), holder);
     }
 
-    /** How long a released lease is reserved for the named successor. */
+    /** Returns how long a released lease is reserved for the named successor. */
     public Duration successorGracePeriod() {
         return courtesy;
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #successorGracePeriod}
      */
@@ -73,17 +80,23 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return courtesy;
     }
 
-    /** The same for another lease. */
+    /** Returns a copy of these settings for another lease. */
     ElectorConfig on(LeaseName other) {
         return new ElectorConfig(other, holder, ttl, renewal, drift, margin, drain, courtesy, priority);
     }
 
-    /** For how long after a request was sent its grant may be relied upon, by the holder's clock. */
+    /**
+     * Returns how long the holder may rely on a grant or renewal, counted from when it sent the request. This is the
+     * TTL minus the allowance for clock drift and the safety margin.
+     */
     Duration usable() {
         return usable(ttl, drift, margin);
     }
 
-    /** How long this candidate lets those of higher priority go first. */
+    /**
+     * Returns how long this candidate waits before it requests a free lease, so that candidates with a higher priority
+     * go first.
+     */
     Duration deference() {
         return STEP_ASIDE.multipliedBy(HIGHEST_PRIORITY - priority);
     }
@@ -104,7 +117,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return value.toNanosPart() == 0 ? value.toSeconds() + "s" : value.toMillis() + "ms";
     }
 
-    /** Starts from the defaults. */
+    /** Builds an {@link ElectorConfig}. Every setting has a default. */
     public static final class Builder {
         private final LeaseName lease;
         private final String holder;
@@ -121,44 +134,47 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             this.holder = holder;
         }
 
-        /** How long the lease lasts without renewal; renewal, margin and the successor's grace period follow it unless they are set. */
+        /**
+         * Sets how long the lease lasts without renewal. The defaults of the renewal interval, the margin and the
+         * successor's grace period are derived from it.
+         */
         public Builder ttl(Duration value) {
             ttl = value;
             return this;
         }
 
-        /** How often the lease is renewed. */
+        /** Sets how often the lease is renewed. */
         public Builder renewal(Duration value) {
             renewal = value;
             return this;
         }
 
-        /** The fraction by which the rates of two clocks may differ. */
+        /** Sets the fraction by which the rates of two clocks may differ. */
         public Builder drift(double value) {
             drift = value;
             return this;
         }
 
-        /** The safety margin that is subtracted from each deadline. */
+        /** Sets the safety margin that is subtracted from each deadline. */
         public Builder margin(Duration value) {
             margin = value;
             return this;
         }
 
-        /** How long a planned hand-over waits for what is in flight. */
+        /** Sets how long a planned hand-over waits for the listener to stop its work. */
         public Builder drain(Duration value) {
             drain = value;
             return this;
         }
 
-        /** How long a released lease is reserved for its named successor. */
+        /** Sets how long a released lease is reserved for its named successor. */
         public Builder successorGracePeriod(Duration value) {
             courtesy = value;
             return this;
         }
 
         /**
-         * The former name.
+         * This method has been renamed.
          *
          * @deprecated use {@link #successorGracePeriod}
          */
@@ -168,7 +184,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             return successorGracePeriod(value);
         }
 
-        /** The order of candidates for a free lease: 9, the default, goes first, and 0 last. */
+        /** Sets the order of candidates for a free lease: 9, the default, goes first, and 0 last. */
         public Builder priority(int value) {
             priority = value;
             return this;
@@ -177,7 +193,8 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         /**
          * Validates and builds the configuration.
          *
-         * @throws IllegalArgumentException naming the field, its value and what was expected
+         * @throws IllegalArgumentException if a setting is invalid; the message gives the field, its value and what was
+         *     expected
          */
         public ElectorConfig build() {
             Duration fiftieth = ttl.dividedBy(50);

@@ -9,7 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An elector's dependencies. Many electors may share them, and closing an elector closes none. {@link Highlander} sets them up for you.
+ * An elector's dependencies. Many electors may share them, and closing an elector closes none. {@link Highlander} sets
+ * them up for you.
  *
  * @param store the lease store
  * @param time the monotonic clock and timers
@@ -23,24 +24,27 @@ public record ElectorContext(LeaseStore store, TimeSource time, Fence fence, Ran
         Logger log) {
     static final Executor LISTENER_THREADS = LibraryThreads.unbounded("ownership-listener");
 
-    /** No fence to raise, a secure random seed, platform threads for the listeners, and the elector's own log. */
+    /**
+     * Returns the default context. It has no fence, uses a secure random generator, runs listeners on platform threads,
+     * and writes to the elector's logger.
+     */
     public static ElectorContext of(LeaseStore store, TimeSource time) {
         return new ElectorContext(store, time, Fence.none(), new SecureRandom(),
                 LISTENER_THREADS,
                 LoggerFactory.getLogger(Elector.class));
     }
 
-    /** A copy with this fence. */
+    /** Returns a copy with this fence. */
     public ElectorContext withFence(Fence other) {
         return new ElectorContext(store, time, other, random, listenerExecutor, log);
     }
 
-    /** A copy with this random generator. */
+    /** Returns a copy with this random generator. */
     public ElectorContext withRandom(RandomGenerator other) {
         return new ElectorContext(store, time, fence, other, listenerExecutor, log);
     }
 
-    /** A copy with listeners run by this executor. */
+    /** Returns a copy with listeners run by this executor. */
     public ElectorContext withListenerExecutor(Executor other) {
         return new ElectorContext(store, time, fence, random, other, log);
     }

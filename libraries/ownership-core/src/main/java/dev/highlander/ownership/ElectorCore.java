@@ -6,25 +6,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elector's protocol as a pure state machine: an input and its instant go in, effects come out.
+ * The leader election protocol of an {@link Elector}, as a state machine without I/O. It takes an {@link Input} and the
+ * current time, and returns the {@link Effect}s to execute.
  *
  * <ol>
- * <li>While waiting, ask for the lease when it can be free: when woken, and at the latest when it expires. Every try of one claim
- * carries the same token, so that a grant whose answer was lost is granted again rather than twice.
- * <li>Once granted, raise the fence; only then announce the gain.
- * <li>The deadline is counted from before the request left: sent + ttl · (1 − drift) − margin. The store counts from the arrival,
- * which is later, so the deadline comes before the expiry in true time.
- * <li>Renew at a third of the time to live; when that fails, try again while the deadline stands, never past it.
- * <li>At the deadline the ownership is over, whatever else happens at that instant, and nothing heard later revives it.
- * <li>Hand over: nothing new begins, what is in flight ends or has had its time, then release, then be gone.
- * <li>After a loss don't ask again before everything begun has ended.
- * <li>A target that refuses the owner has seen a higher epoch, which the store has forgotten: the ownership is over. Give the lease up,
- * and act under no epoch that is not above what the target has seen.
- * <li>A grant that is not above a known epoch shows that the store has lost data, and an owner that it forgot may still be acting. Go
- * through the {@link DataLossRecovery}, and then ask again.
+ * <li>A waiting elector requests the lease when it is notified of a release, and at the latest when the lease expires.
+ *     Retries carry the same token, so if a grant's response is lost, the retry gets the same epoch.
+ * <li>After a grant, the elector raises the fence. Only then does it notify the listener.
+ * <li>The holder's deadline is sent + ttl · (1 − drift) − margin, where sent is read before the request is sent. The
+ *     store counts from the request's arrival, so the holder stops before the lease expires.
+ * <li>The holder renews after a third of the TTL by default. It retries a failed renewal until the deadline.
+ * <li>The ownership ends at the deadline. A response that arrives then or later does not restore it.
+ * <li>In a hand-over, no new action may start. The elector releases the lease once the running actions have finished or
+ *     timed out.
+ * <li>After losing the lease, the elector does not compete again until its running actions have ended.
+ * <li>If a fence rejects the owner, it has seen a higher epoch that the store has lost. The elector gives up the lease,
+ *     and from then on acts only under an epoch above the fence's.
+ * <li>If a granted epoch is not above a known one, the store has lost data, and a forgotten owner may still be working.
+ *     The elector runs the {@link DataLossRecovery}, and then competes again.
  * </ol>
  *
- * <p>Instants are nanoseconds since the elector's start by its own monotonic clock. Not thread-safe.
+ * <p>Times are nanoseconds since the elector's start, by its own monotonic clock. Not thread-safe.
  */
 final class ElectorCore {
     private final ElectorRules rules;
@@ -45,7 +47,7 @@ final class ElectorCore {
     private boolean releaseSent;
     private boolean told = true;
     private boolean drained = true;
-    /** Everything begun as owner has had its time by then. */
+    /** The time by which all of the owner's running actions should have finished. */
     private long begunUntil;
     private @Nullable String successor;
 
@@ -386,7 +388,7 @@ final class ElectorCore {
         }
     }
 
-    /** Nothing has been announced, so nothing is in flight. */
+    /** Releases a lease whose gain was never announced, so there are no actions to wait for. */
     private void giveWay(long now) {
         move(ElectorState.RELEASING);
         release(now);
@@ -479,7 +481,10 @@ final class ElectorCore {
 
     // ---- 8. Refused by a target
 
-    /** Whose effect it was doesn't matter: what a target has seen it has seen, and it refuses all that is lower. */
+    /**
+     * Handles a fence's rejection of a write. It does not matter which ownership sent the write, because the fence now
+     * rejects all lower epochs.
+     */
     private void refused(Epoch seen) {
         if (!rules.heedsRefusals()) {
             return;

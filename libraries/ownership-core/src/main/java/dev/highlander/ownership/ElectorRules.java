@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * The numbers an elector lives by: its configuration turned into instants and delays, with chance where chance is wanted.
+ * Computes an elector's deadlines and delays from its configuration, with random jitter where candidates should not act
+ * at the same time. All values are in nanoseconds.
  *
- * <p>All in nanoseconds. Not final, so that the simulator's tests can break one rule at a time and see it found.
+ * <p>The class is not final, so that tests can break one rule at a time and check that the simulator detects it.
  */
 class ElectorRules {
     private static final long WIDEST_SPREAD = 2_000_000;
@@ -35,12 +36,14 @@ class ElectorRules {
         return ttl;
     }
 
-    /** Until when a grant may be relied upon: "sent + ttl · (1 − drift) − margin". When it was heard doesn't matter. */
+    /**
+     * Returns a grant's deadline: sent + ttl · (1 − drift) − margin. It does not depend on when the response arrived.
+     */
     long deadline(long sent, long heard) {
         return sent + usable;
     }
 
-    /** The holder of an elector's nth claim, unlike that of any other claim of anybody. */
+    /** Returns a globally unique holder id for the elector's nth claim. */
     HolderId claim(int number) {
         return HolderId.of(config.holder(), instance + "." + number);
     }
@@ -58,17 +61,17 @@ class ElectorRules {
     /** Called with each epoch that the elector is granted or hears of. */
     void observe(Epoch epoch) {}
 
-    /** Whether the owner must show its epoch to the target before it acts. */
+    /** Whether a new owner must raise the fence before it acts. */
     boolean raisesFence() {
         return true;
     }
 
-    /** Whether an owner that a target refuses gives its lease up. */
+    /** Whether an owner gives up its lease when a fence rejects it. */
     boolean heedsRefusals() {
         return true;
     }
 
-    /** When to renew a lease whose last prolongation was asked for at {@code sent}: after a third of its life, a little less by chance. */
+    /** Returns when to renew next: one renewal interval after {@code sent}, minus up to 10% of jitter. */
     long renewAt(long sent) {
         long interval = config.renewal().toNanos();
         return sent + interval - below(interval / 10);
@@ -79,7 +82,10 @@ class ElectorRules {
         return config.renewal().toNanos() / 2;
     }
 
-    /** How long to wait before asking for a lease that has just become free: no herd, random order but for priority. */
+    /**
+     * Returns the delay before requesting a lease that has just become free. Candidates go by priority, and otherwise
+     * in random order.
+     */
     long wakeDelay() {
         return config.deference().toNanos() + below(Math.min(ttl / 50, WIDEST_SPREAD));
     }
@@ -89,7 +95,10 @@ class ElectorRules {
         return Math.min(remaining, ttl) + config.deference().toNanos() + below(ttl / 20);
     }
 
-    /** How long to leave the lease to others after handing it over: long beside a wake-up, and until a named successor had its chance. */
+    /**
+     * Returns how long a former owner waits after a hand-over before it competes again, so that a successor can take
+     * the lease.
+     */
     long asideTime(boolean successorNamed) {
         return Math.min(ttl / 3, LONGEST_ASIDE) + (successorNamed ? config.successorGracePeriod().toNanos() : 0);
     }

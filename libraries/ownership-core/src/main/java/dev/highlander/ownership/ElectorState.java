@@ -28,10 +28,10 @@ public enum ElectorState {
     LOST,
     /** The store has lost data and reissued an epoch. The elector waits one TTL, and then raises the store's epoch. */
     REGRESSED,
-    /** Closed. */
+    /** The elector is closed. */
     STOPPED;
 
-    /** The states that may follow this one. */
+    /** Returns the states that may follow this one. */
     public Set<ElectorState> next() {
         return switch (this) {
             case WAITING -> EnumSet.of(RAISING, REGRESSED, STOPPED);
@@ -45,7 +45,7 @@ public enum ElectorState {
         };
     }
 
-    /** Whether the owner may begin to act in this state (and before its deadline). */
+    /** Returns whether the owner may begin to act in this state (and before its deadline). */
     public boolean mayAct() {
         return this == OWNING || this == DEGRADED;
     }

@@ -16,7 +16,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The running electors of a {@link LeaseManager}: at most one candidate for each lease, and any number of single attempts. Thread-safe. */
+/**
+ * Keeps track of the running electors of a {@link LeaseManager}. Each lease has at most one long-running candidate, and
+ * any number of one-off attempts such as {@link LeaseManager#tryTake}. Thread-safe.
+ */
 final class Electors {
     private static final OwnershipListener QUIET = new OwnershipListener() {
         @Override

@@ -3,10 +3,13 @@ package dev.highlander.ownership;
 /**
  * A fencing token. The store increases it with every change of owner, and never issues one twice for a lease.
  *
+ * <p>Send the epoch with each write. If the receiver has already seen epoch 8, it can reject a delayed write with epoch
+ * 7, which must come from a former owner.
+ *
  * @param value 0 if the lease has never had an owner, otherwise positive
  */
 public record Epoch(long value) implements Comparable<Epoch> {
-    /** Before the first owner. */
+    /** The epoch of a lease that has never had an owner. */
     public static final Epoch NONE = new Epoch(0);
 
     /** Checks that the number is not negative. */
@@ -16,17 +19,17 @@ public record Epoch(long value) implements Comparable<Epoch> {
         }
     }
 
-    /** The epoch of the next owner. */
+    /** Returns the epoch of the next owner. */
     public Epoch next() {
         return new Epoch(Math.addExact(value, 1));
     }
 
-    /** Whether this epoch came after {@code other}. */
+    /** Returns whether this epoch came after {@code other}. */
     public boolean isAfter(Epoch other) {
         return value > other.value;
     }
 
-    /** The later of this epoch and {@code other}. */
+    /** Returns the later of this epoch and {@code other}. */
     public Epoch max(Epoch other) {
         return other.isAfter(this) ? other : this;
     }

@@ -3,8 +3,8 @@ package dev.highlander.ownership;
 import dev.highlander.ownership.internal.LruMap;
 
 /**
- * The highest epoch that this process has seen of each recently used lease. It outlives the electors of single attempts, so that they can
- * tell when the store has lost data. Thread-safe.
+ * Remembers the highest epoch that this process has seen for each recently used lease. Each attempt to take a lock has
+ * a new elector, which needs this cache to notice that the store has lost data. Thread-safe.
  */
 final class EpochCache {
     /** Bounds the heap of an application that makes up a lock name for each entity: about 2 MB. */

@@ -1,16 +1,17 @@
 package dev.highlander.ownership;
 
 /**
- * Work for {@link LeaseManager#tryRun} and {@link LeaseManager#runOnce}.
+ * A task that runs while its caller holds a lease. Pass it to {@link LeaseManager#tryRun} or
+ * {@link LeaseManager#runOnce}.
  *
- * @param <E> what it may throw
+ * @param <E> the checked exception that the task may throw
  */
 @FunctionalInterface
 public interface ExclusiveTask<E extends Exception> {
     /**
      * Does the work on the caller's thread, which is interrupted if the ownership ends first.
      *
-     * @param ownership whose epoch each effect carries
+     * @param ownership the held lease; send its epoch with each write
      */
     void run(Ownership ownership) throws E;
 }

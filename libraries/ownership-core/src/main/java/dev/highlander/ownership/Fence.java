@@ -4,11 +4,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The highest epoch that a target has seen. The target is the system that an owner writes to.
+ * Protects a target from the writes of a former owner, by storing the highest epoch that the target has seen. The
+ * target is the system that an owner writes to, such as a database.
  *
- * <p>A process may pause between checking its lease and writing. So each write carries its epoch, and the target rejects one
- * that is below the highest it has seen. A new owner raises the fence before it acts, so the old owner's delayed writes are
- * rejected. {@link LocalFence} is the implementation for a target in the same JVM.
+ * <p>A process may pause between checking its lease and writing. So each write carries its epoch, and the target
+ * rejects one that is below the highest it has seen. A new owner raises the fence before it acts, so the old owner's
+ * delayed writes are rejected. {@link LocalFence} is the implementation for a target in the same JVM.
  */
 @FunctionalInterface
 public interface Fence {
@@ -19,12 +20,12 @@ public interface Fence {
      */
     CompletionStage<Answer> raise(LeaseName lease, HolderId holder, Epoch epoch);
 
-    /** The highest epoch that the target has seen, or {@link Epoch#NONE}. Changes nothing. */
+    /** Returns the highest epoch that the target has seen, or {@link Epoch#NONE}. Changes nothing. */
     default CompletionStage<Epoch> highest(LeaseName lease) {
         return raise(lease, HolderId.of("reader", "0"), Epoch.NONE).thenApply(Answer::highest);
     }
 
-    /** A fence that accepts everything, for an owner whose writes all check the epoch themselves. */
+    /** Returns a fence that accepts everything, for an owner whose writes all check the epoch themselves. */
     static Fence none() {
         return (ignored, unused, epoch) -> CompletableFuture.completedFuture(new Answer(true, epoch));
     }

@@ -2,17 +2,20 @@ package dev.highlander.ownership;
 
 import org.jspecify.annotations.Nullable;
 
-/** What an elector has found out on its way, for people to see; nothing is decided by it. */
+/**
+ * The diagnostics that an elector reports in its {@link ElectorStatus}, such as the latest error. The protocol does not
+ * depend on them.
+ */
 final class Findings {
-    /** The lease as last heard of; null before the first answer that tells. */
+    /** The lease in the store's latest response; null before the first. */
     @Nullable
     Lease lease;
-    /** What keeps the store or the target from answering; null if they answer. */
+    /** The latest error of the store or the fence; null while they respond. */
     @Nullable
     String trouble;
     /** Why it refuses to act; null unless the store has lost data. */
     @Nullable
     EpochRegression regression;
-    /** How many awaited answers failed or didn't come in time. */
+    /** The number of requests that failed or timed out. */
     long failures;
 }

@@ -13,7 +13,8 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
- * The entry point: leader election, locks and run-once on one store. Open one for each process, and close it at shutdown. Thread-safe.
+ * The entry point: leader election, locks and run-once on one store. Open one for each process, and close it at
+ * shutdown. Thread-safe.
  *
  * <pre>{@code
  * try (Highlander highlander = Highlander.connect("redis://localhost:6379")) {
@@ -22,8 +23,9 @@ import javax.sql.DataSource;
  * }
  * }</pre>
  *
- * <p>Elections and locks are leases, which are renewed in the background and share one namespace. A name has 1 to 244 letters, digits and
- * {@code . _ : / -}. Each grant has an {@linkplain Ownership#epoch epoch}, a fencing token that is higher than all before it.
+ * <p>Elections and locks are leases, which are renewed in the background and share one namespace. A name has 1 to 244
+ * letters, digits and {@code . _ : / -}. Each grant has an {@linkplain Ownership#epoch epoch}, a fencing token that is
+ * higher than all before it.
  */
 public final class Highlander implements AutoCloseable {
     private final SystemTime time;
@@ -37,10 +39,12 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Opens the store at a URL with the default settings. It tries the lease {@code highlander-probe} for up to 15 s.
+     * Opens the store at a URL with the default settings. To check that the store works, it tries to take and release
+     * the lease {@code highlander-probe}, for up to 15 s.
      *
-     * @param url {@code redis://}, {@code postgres://}, {@code jdbc:postgresql:}, {@code jdbc:mysql:} or {@code jdbc:mariadb:}, each with
-     *            its module on the class path; or {@code memory:}, which excludes no other instance and is for tests
+     * @param url {@code redis://}, {@code postgres://}, {@code jdbc:postgresql:}, {@code jdbc:mysql:} or
+     *     {@code jdbc:mariadb:}, each with its module on the class path; or {@code memory:}, which excludes no other
+     *     instance and is for tests
      * @throws IllegalArgumentException if the URL is invalid, or its module is missing
      * @throws LeaseStoreException with the cause, if the store cannot be used
      */
@@ -48,7 +52,7 @@ public final class Highlander implements AutoCloseable {
         return builder().connect(url);
     }
 
-    /** As {@link #connect(String)}, with a {@linkplain Builder#keyPrefix key prefix}. */
+    /** Like {@link #connect(String)}, with a {@linkplain Builder#keyPrefix key prefix}. */
     public static Highlander connect(String url, String keyPrefix) {
         return builder().keyPrefix(keyPrefix).connect(url);
     }
@@ -56,26 +60,29 @@ public final class Highlander implements AutoCloseable {
     /**
      * Keeps the leases in the application's PostgreSQL, MySQL or MariaDB database, with the default settings.
      *
-     * @param dataSource is not closed with this
+     * @param dataSource the application's data source, which the caller closes
      * @throws IllegalArgumentException if it is another database, or its module is missing
      */
     public static Highlander connect(DataSource dataSource) {
         return builder().connect(dataSource);
     }
 
-    /** For settings other than the defaults. */
+    /** Returns a builder, to change settings such as the TTL or the holder's name. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Joins an election, and blocks until this process leads. Check {@link Ownership#isHeld} before each piece of work. */
+    /**
+     * Joins an election, and blocks until this process leads. Check {@link Ownership#isHeld} before each piece of work.
+     */
     public Ownership awaitLeadership(String name) throws InterruptedException {
         return leases.take(name);
     }
 
     /**
-     * Joins an election, and runs a task on its own thread whenever this process leads. The task is interrupted when the leadership is
-     * lost. If it returns while this process leads, the process leaves the election; if it ends in any other way, it stays a candidate.
+     * Joins an election, and runs a task on its own thread whenever this process leads. The task is interrupted when
+     * the leadership is lost. If it returns while this process leads, the process leaves the election; if it ends in
+     * any other way, it stays a candidate.
      */
     public Elector runAsLeader(String name, OwnedTask task) {
         return leases.runWhileOwner(name, task);
@@ -86,14 +93,17 @@ public final class Highlander implements AutoCloseable {
         return leases.campaign(name, listener);
     }
 
-    /** Whether this process leads an election that it has joined, at this instant. */
+    /** Returns whether this process leads an election that it has joined, at this instant. */
     public boolean isLeader(String name) {
         return leases.ownership(name).isPresent();
     }
 
     /**
-     * Takes a lock if it is free. It is not reentrant. A store keeps each name's epoch for ever, so end the name of a lock for one entity with
-     * {@code .ephemeral}: Redis, PostgreSQL and MySQL delete such a record ten minutes after its last use, and its epochs still grow.
+     * Takes a lock if it is free. The lock is not reentrant.
+     *
+     * <p>A store normally keeps a record of each name forever. If you take a lock for each entity, end its name with
+     * {@code .ephemeral}, as in {@code order-42.ephemeral}. Redis, PostgreSQL and MySQL delete such a record ten
+     * minutes after its last use, and later epochs are still higher.
      *
      * @return the lock, to be closed; empty if it is held
      * @throws LeaseStoreException if the store does not respond within the TTL
@@ -117,12 +127,12 @@ public final class Highlander implements AutoCloseable {
         return leases.runOnce(name, scheduled, task);
     }
 
-    /** The full API on the same leases: timeouts, hand-overs, at-least-once runs and status. */
+    /** Returns the underlying manager, which adds timeouts, hand-overs, at-least-once runs and status queries. */
     public LeaseManager leases() {
         return leases;
     }
 
-    /** The store, for example for ShedLock's provider. It is closed with this. */
+    /** Returns the store, for example to create a ShedLock provider. Closing this instance closes the store. */
     public LeaseStore store() {
         return store;
     }
@@ -152,27 +162,27 @@ public final class Highlander implements AutoCloseable {
 
         private Builder() {}
 
-        /** This process's name in logs and in the store; {@code pid@host} by default. */
+        /** Sets this process's name in logs and in the store; {@code pid@host} by default. */
         public Builder holder(String name) {
             holder = name;
             return this;
         }
 
-        /** How long a lease outlives a crashed process: at least 500 ms, 15 s by default. */
+        /** Sets how long a lease outlives a crashed process: at least 500 ms, 15 s by default. */
         public Builder ttl(Duration value) {
             ttl = value;
             return this;
         }
 
-        /** The fence that each new holder raises before it acts; none by default. */
+        /** Sets the fence that each new holder raises before it acts; none by default. */
         public Builder fence(Fence value) {
             fence = value;
             return this;
         }
 
         /**
-         * What {@code connect} puts before each lease's name in the store, such as {@code shop:}; nothing by default. Processes with different
-         * prefixes do not exclude each other.
+         * Sets a prefix for the names of all leases in the store, such as {@code shop:}. There is none by default, and
+         * only the {@code connect} methods apply it. Processes with different prefixes do not exclude each other.
          */
         public Builder keyPrefix(String value) {
             if (!value.matches("([A-Za-z0-9][A-Za-z0-9._:/-]{0,99})?")) {
@@ -183,7 +193,10 @@ public final class Highlander implements AutoCloseable {
             return this;
         }
 
-        /** How long {@code connect} waits for the store before it fails; 15 s by default. With zero, it connects in the background. */
+        /**
+         * Sets how long {@code connect} waits for the store before it fails; 15 s by default. With zero, it connects in
+         * the background.
+         */
         public Builder connectTimeout(Duration value) {
             if (value.isNegative()) {
                 throw new IllegalArgumentException("connectTimeout: " + value + ", expected zero or more");
@@ -193,21 +206,24 @@ public final class Highlander implements AutoCloseable {
         }
 
         /**
-         * Whether {@code connect}'s store waits after its server has started without its data. It then grants a lease only once the server
-         * has been up for that lease's TTL, or for five minutes, since a holder from before may still be working. Turn it off in tests
-         * that start a server. True by default, unless the system property {@code highlander.restart-wait} is {@code false}.
+         * Sets whether the store that {@code connect} opens waits after its server has started without data.
+         *
+         * <p>Such a server may have forgotten a holder that is still working. So the store grants a lease only once the
+         * server has been up for that lease's TTL, or for five minutes if that is shorter. Turn the wait off in tests
+         * that start their own server. It is on by default, unless the system property {@code highlander.restart-wait}
+         * is {@code false}.
          */
         public Builder restartWait(boolean value) {
             restartWait = value;
             return this;
         }
 
-        /** As {@link Highlander#connect(String)}, with these settings. */
+        /** Like {@link Highlander#connect(String)}, with these settings. */
         public Highlander connect(String url) {
             return probed(open(time -> StoreLocator.open(url, keyPrefix, restartWait, time)));
         }
 
-        /** As {@link Highlander#connect(DataSource)}, with these settings. */
+        /** Like {@link Highlander#connect(DataSource)}, with these settings. */
         public Highlander connect(DataSource dataSource) {
             return probed(
                     open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, restartWait, time), keyPrefix)));

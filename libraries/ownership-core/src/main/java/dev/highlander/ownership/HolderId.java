@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 /**
  * The identity of a lease's holder or candidate: a readable name, and a token that is unique for each claim.
  *
- * <p>The token makes {@code acquire} idempotent, and tells apart two electors that have the same name. An elector uses a new
- * token for each claim, so it treats its own earlier claim like any other holder's.
+ * <p>The token makes {@code acquire} idempotent, and tells apart two electors that have the same name. An elector uses
+ * a new token for each claim, so it treats its own earlier claim like any other holder's.
  *
  * @param name the holder's name: 1 to 253 characters without white space and {@code #}
  * @param token 1 to 64 letters, digits and {@code . -}; unique for each claim
@@ -36,7 +36,7 @@ public record HolderId(String name, String token) {
         return fits;
     }
 
-    /** The holder with this name and token. */
+    /** Returns the holder with this name and token. */
     public static HolderId of(String name, String token) {
         return new HolderId(name, token);
     }
@@ -54,7 +54,7 @@ public record HolderId(String name, String token) {
         return new HolderId(text.substring(0, at), text.substring(at + 1));
     }
 
-    /** {@code name#token}. */
+    /** Returns the holder as {@code name#token}. */
     @Override
     public String toString() {
         return name + "#" + token;

@@ -9,10 +9,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Leases in this JVM's memory ({@code storageType: memory}). It excludes only the electors of one process from each other.
+ * A lease store in this JVM's memory ({@code storageType: memory}). It excludes only the electors of one process from
+ * each other.
  *
- * <p>Responses are complete when {@link #submit} returns, and listeners are called on the releasing thread. Epochs start again
- * with each process. An external fence reports that as an {@link EpochRegression}, unless you call {@link #continueAfter}.
+ * <p>Responses are complete when {@link #submit} returns, and listeners are called on the releasing thread. Epochs
+ * start again with each process. An external fence reports that as an {@link EpochRegression}, unless you call
+ * {@link #continueAfter}.
  */
 public final class InProcessLeaseStore implements LeaseStore {
     private final TimeSource time;
@@ -22,7 +24,7 @@ public final class InProcessLeaseStore implements LeaseStore {
     private volatile boolean closed;
 
     /**
-     * Makes an empty store.
+     * Creates an empty store.
      *
      * @param time the clock by which leases expire
      */
@@ -31,7 +33,7 @@ public final class InProcessLeaseStore implements LeaseStore {
     }
 
     /**
-     * A store over an existing table, which nobody else may use afterwards.
+     * Creates a store on an existing table, which the caller must not use afterwards.
      *
      * @param time the clock by which leases expire
      */
@@ -43,8 +45,8 @@ public final class InProcessLeaseStore implements LeaseStore {
     /**
      * Continues a lease's epochs above those that a target has seen from earlier runs of this process.
      *
-     * <p>Use it only if no other process can act on that target with a store of its own, for example while holding the lock of the
-     * data directory.
+     * <p>Use it only if no other process can act on that target with a store of its own, for example while holding the
+     * lock of the data directory.
      *
      * @param fence the target's fence
      * @return the lease, once its epoch is raised; fails if the target is unreachable

@@ -2,7 +2,7 @@ package dev.highlander.ownership;
 
 import org.jspecify.annotations.Nullable;
 
-/** What can happen to an {@link ElectorCore}. Each comes with the instant at which it was noticed. */
+/** An input of the {@link ElectorCore} state machine, such as a response from the store or a request to stop. */
 sealed interface Input {
     /** The elector begins. */
     record Start() implements Input {}
@@ -16,30 +16,32 @@ sealed interface Input {
     /** The store answered. */
     record Answered(long call, LeaseAnswer answer) implements Input {}
 
-    /** The store failed; the step may have been carried out or not. */
+    /** A request failed. The store may or may not have executed it. */
     record Failed(long call, String reason) implements Input {}
 
-    /** The target has seen the epoch. */
+    /** The fence has responded to a request to raise it. */
     record Raised(HolderId holder, Fence.Answer answer) implements Input {}
 
-    /** The target could not be shown the epoch. */
+    /** The request to raise the fence has failed. */
     record RaiseFailed(HolderId holder, String reason) implements Input {}
 
-    /** A target has refused an owner's effect, because it has seen this epoch. */
+    /** A fence has rejected a write, because it has seen this higher epoch. */
     record Refused(Epoch seen) implements Input {}
 
     /**
-     * The owner shall hand over, if it is one; to anybody, or to the named successor first. Nothing more begins; what is in flight
-     * is over at {@code busyUntil} at the latest.
+     * The application asks for a hand-over, optionally to a named successor. Its running actions finish by
+     * {@code busyUntil}.
      */
     record HandOver(@Nullable String successor, long busyUntil) implements Input {}
 
-    /** The elector shall hand over and be gone; the same about what is in flight. */
+    /**
+     * The application asks the elector to release the lease and stop. Its running actions finish by {@code busyUntil}.
+     */
     record Stop(long busyUntil) implements Input {}
 
     /** The listener has been told of the end of this ownership, and has returned. */
     record Told(HolderId holder) implements Input {}
 
-    /** The same, and nothing that the ownership had begun is in flight. */
+    /** The listener has returned, and all of the ownership's actions have finished. */
     record Drained(HolderId holder) implements Input {}
 }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease, as the store saw it when it responded.
+ * A snapshot of a lease at the time of the store's response.
  *
  * @param name the lease's name
  * @param epoch the epoch of its current or last owner; {@link Epoch#NONE} if there was none
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record Lease(LeaseName name, Epoch epoch, @Nullable HolderId holder, @Nullable String successor,
         Duration remaining) {
-    /** A lease that nobody ever held. */
+    /** Returns a lease that nobody ever held. */
     public static Lease untouched(LeaseName name) {
         return new Lease(name, Epoch.NONE, null, null, Duration.ZERO);
     }
 
-    /** Whether anybody may take it. */
+    /** Returns whether anybody may take it. */
     public boolean isFree() {
         return holder == null && successor == null;
     }

@@ -3,7 +3,8 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * Who held a lease when the store was read. It may be out of date at once, so use it for display and never as permission to act.
+ * Who held a lease when the store was read. It may be out of date at once, so use it for display and never as
+ * permission to act.
  *
  * @param lease the lease's name
  * @param holder who holds it

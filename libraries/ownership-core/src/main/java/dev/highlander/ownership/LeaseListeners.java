@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions of {@link LeaseStore#changes}, for implementers of a store. Thread-safe; listeners are called without a
- * lock.
+ * The subscriptions of {@link LeaseStore#changes}, for implementers of a store. Thread-safe; listeners are called
+ * without a lock.
  */
 public final class LeaseListeners {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseListeners.class);
@@ -55,7 +55,7 @@ public final class LeaseListeners {
         waiters.clear();
     }
 
-    /** One subscription; its identity is what ends it. */
+    /** One subscription. It is compared by identity, so the same listener can subscribe twice. */
     private static final class Waiter {
         final Consumer<LeaseName> listener;
 

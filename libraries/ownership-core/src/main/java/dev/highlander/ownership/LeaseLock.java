@@ -12,8 +12,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One ownership from {@link LeaseManager#tryTake}. It is renewed until it is closed or lost; either way, this process does not ask for the
- * lease again. Thread-safe.
+ * A held lock, as returned by {@link LeaseManager#tryTake} and {@link Highlander#tryLock}. Close it to release it.
+ *
+ * <pre>{@code
+ * Optional<LeaseLock> taken = highlander.tryLock("invoices");
+ * if (taken.isPresent()) {
+ *     try (LeaseLock lock = taken.get()) {
+ *         sendInvoices(lock.ownership().epoch());
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>The lease is renewed in the background until the lock is closed or lost. A lost lock is not acquired again.
+ * Thread-safe.
  */
 public final class LeaseLock implements AutoCloseable {
     private final ElectorConfig config;
@@ -41,7 +52,7 @@ public final class LeaseLock implements AutoCloseable {
         elector.stopped().whenComplete((ignored, failure) -> gained.complete(null));
     }
 
-    /** The epoch, and whether the lease is still held. */
+    /** Returns the ownership, which has the epoch and tells whether the lock is still held. */
     public Ownership ownership() {
         Ownership ownership = gained.getNow(null);
         if (ownership == null) {
@@ -82,20 +93,26 @@ public final class LeaseLock implements AutoCloseable {
         return gained;
     }
 
-    /** Every other state ends by itself; a regression must run its course, or no later attempt could succeed. */
+    /**
+     * Stops the elector if it is still waiting. Other states end by themselves, and a recovery from data loss must
+     * finish, or no later attempt could succeed.
+     */
     void stopIfWaiting() {
         if (elector.status().state() == ElectorState.WAITING) {
             elector.stop();
         }
     }
 
-    /** For how long a store that has just started goes on refusing the lease; zero if the attempt was refused for another reason. */
+    /**
+     * Returns how much longer a restarted store will refuse the lease, or zero if the attempt was refused for another
+     * reason.
+     */
     Duration remainingRestartWait() {
         Lease refused = elector.status().lastLease();
         return refused != null && FailoverWait.Cause.RESTART.delays(refused) ? refused.remaining() : Duration.ZERO;
     }
 
-    /** Whether the attempt was granted an epoch that had been used before. */
+    /** Returns whether the attempt was granted an epoch that had been used before. */
     boolean foundDataLoss() {
         return gained.getNow(null) == null && elector.status().regression() != null;
     }
@@ -119,7 +136,10 @@ public final class LeaseLock implements AutoCloseable {
                         : reason));
     }
 
-    /** Runs a task on this thread, and interrupts it if the ownership ends first. A hand-over then waits for {@link #close}. */
+    /**
+     * Runs a task on this thread, and interrupts it if the ownership ends first. A hand-over then waits for
+     * {@link #close}.
+     */
     <E extends Exception> void run(ExclusiveTask<E> task) throws E {
         Ownership ownership = ownership();
         worker.enter();
@@ -174,7 +194,9 @@ public final class LeaseLock implements AutoCloseable {
 
     /** The caller's thread while it runs a task. */
     private static final class Worker {
-        /** Later than the task's end, which the caller may still have to record. */
+        /**
+         * Completes when the lock is closed. That is after the task's end, which the caller may still have to record.
+         */
         private final CompletableFuture<Void> done = new CompletableFuture<>();
         private volatile boolean entered;
         // Guarded by this.
@@ -186,7 +208,10 @@ public final class LeaseLock implements AutoCloseable {
             entered = true;
         }
 
-        /** Our interrupt was meant for the task, not for what the thread does next. */
+        /**
+         * Marks the task as finished. If we interrupted the task, clears the flag so that it does not affect the
+         * caller.
+         */
         synchronized void exit() {
             thread = null;
             if (interrupted) {

@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the leases that one process holds or competes for in one store. {@link Highlander} opens one with default settings.
+ * Manages the leases that one process holds or competes for in one store. {@link Highlander} opens one with default
+ * settings.
  *
  * <pre>{@code
  * try (LeaseManager leases = LeaseManager.over(store, time).as("node-a").open()) {
@@ -29,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Each lease has its own {@link Elector}, with that class's guarantees. They share a connection, on which requests are batched
- * ({@link BatchingLeaseStore}), and a timer. {@link #close} releases all leases. Thread-safe. The blocking methods suit virtual threads, and
- * an interrupt only ends the wait.
+ * <p>Each lease has its own {@link Elector}, with that class's guarantees. They share a connection, on which requests
+ * are batched ({@link BatchingLeaseStore}), and a timer. {@link #close} releases all leases. Thread-safe. The blocking
+ * methods suit virtual threads, and an interrupt only ends the wait.
  */
 public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     private static final Duration GRAIN = Duration.ofMillis(5);
@@ -57,22 +58,23 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /**
-     * A builder for the leases in a store.
+     * Returns a builder for the leases in a store.
      *
-     * @param store where the leases are; closed with the manager
-     * @param time the exact clock, such as {@link SystemTime}; outlives the manager
+     * @param store the lease store, which is closed with the manager
+     * @param time a precise clock, such as {@link SystemTime}; it must outlive the manager
      */
     public static Builder over(LeaseStore store, TimeSource time) {
         return new Builder(store, time);
     }
 
     /**
-     * Becomes a candidate for a lease and waits until this process is its owner. A second call returns the same ownership, or waits for the next
-     * one if that has ended. The process stays a candidate until {@link #leave} or {@link #close}.
+     * Becomes a candidate for a lease and waits until this process is its owner. A second call returns the same
+     * ownership, or waits for the next one if that has ended. The process stays a candidate until {@link #leave} or
+     * {@link #close}.
      *
      * @param lease the name of the lease
      * @throws InterruptedException if interrupted; the process stays a candidate
-     * @throws IllegalStateException if this is closed, also meanwhile
+     * @throws IllegalStateException if this manager is closed before or during the call
      */
     public Ownership take(String lease) throws InterruptedException {
         return electors.getOrStart(LeaseName.of(lease)).await();
@@ -83,24 +85,25 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      *
      * @param lease the name of the lease
      * @param timeout how long to wait, by the machine's clock
-     * @return the ownership, or nothing if the time has passed; the process stays a candidate
+     * @return the ownership, or empty after the timeout; the process stays a candidate
      * @throws InterruptedException if interrupted; the process stays a candidate
-     * @throws IllegalStateException if this is closed, also meanwhile
+     * @throws IllegalStateException if this manager is closed before or during the call
      */
     public Optional<Ownership> take(String lease, Duration timeout) throws InterruptedException {
         return electors.getOrStart(LeaseName.of(lease)).await(timeout);
     }
 
     /**
-     * Takes a lease if it is free now. Unlike {@link #take}, this leaves no candidacy behind. Not reentrant: a lease that this process
-     * holds is not free. If the store's server has just {@linkplain Highlander.Builder#restartWait started without its data}, the call
-     * first waits for up to one TTL, because otherwise every process would skip its work.
+     * Takes a lease if it is free now. Unlike {@link #take}, it makes one attempt, and the process does not stay a
+     * candidate. Not reentrant: a lease that this process holds is not free. If the store's server has just
+     * {@linkplain Highlander.Builder#restartWait started without its data}, the call first waits for up to one TTL,
+     * because otherwise every process would skip its work.
      *
      * @param lease the name of the lease
-     * @return the lock, to be closed; nothing if the lease is held
+     * @return the lock, to be closed; empty if the lease is held
      * @throws InterruptedException if interrupted; the attempt is given up
      * @throws LeaseStoreException if the store or the fence does not respond within the lease's TTL, or the store has
-     *             lost an epoch that this process has seen; the call then waits one TTL and repairs the store
+     *     lost an epoch that this process has seen; the call then waits one TTL and repairs the store
      * @throws IllegalStateException if this is closed
      */
     public Optional<LeaseLock> tryTake(String lease) throws InterruptedException {
@@ -141,11 +144,12 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /**
-     * Runs a task at most once for a scheduled time, however many processes call this and however late, and never beside another run.
+     * Runs a task at most once for a scheduled time, no matter how many processes call this method or how late. Runs
+     * under the same lease never overlap.
      *
-     * <p>A run that fails, or whose process dies, is not repeated. The call returns at once if the time has been started or an earlier run
-     * is in progress. It waits, for about one TTL at most, while the lease is held by a process that is not running the task or
-     * has stopped renewing.
+     * <p>A run that fails, or whose process dies, is not repeated. The call returns at once if the time has been
+     * started or an earlier run is in progress. It waits, for about one TTL at most, while the lease is held by a
+     * process that is not running the task or has stopped renewing.
      *
      * @param lease the name of the lease, at most 244 characters
      * @param scheduled the time that the run was planned for, the same in all processes; not the current time
@@ -161,9 +165,12 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
 
     /**
      * Like {@link #runOnce}, but runs the task again, under a higher epoch, if the run for this time was
-     * {@linkplain LastRun.Status#ABANDONED abandoned}. A task that throws is not repeated, unless it lost its connection to a SQL
-     * database. Somebody has to call again, and before any call for a later time: {@link #lastRun} tells which time is open. After three
-     * crashes, the time is {@linkplain RunOutcome#GAVE_UP given up}.
+     * {@linkplain LastRun.Status#ABANDONED abandoned}. A task that throws is not repeated, unless it lost its
+     * connection to a SQL database.
+     *
+     * <p>The repeat is not automatic. Some process must call this method again for the same time, before any call for a
+     * later time. {@link #lastRun} tells which time was abandoned. After three crashes, the time is
+     * {@linkplain RunOutcome#GAVE_UP given up}.
      */
     public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
             throws E, InterruptedException {
@@ -173,9 +180,10 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     /**
      * Like {@link #runAtLeastOnce(String, Instant, ExclusiveTask)}, with a limit of your own.
      *
-     * @param maxCrashes 1 to 127: how many runs for one time may end with their process, be cut off from the store, exceed a JDBC
-     *            socket timeout, or {@linkplain Ownership#resign resign}. An interrupt or a broken connection counts from its fourth time
-     *            in one process
+     * @param maxCrashes how many runs for one scheduled time may crash, from 1 to 127. A run counts as crashed if its
+     *     process dies, it loses contact with the store, it exceeds a JDBC socket timeout, or it
+     *     {@linkplain Ownership#resign resigns}. Interrupts and broken connections count only from their fourth
+     *     occurrence in one process
      */
     public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, int maxCrashes,
             ExclusiveTask<E> task) throws E, InterruptedException {
@@ -186,7 +194,8 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /**
-     * The latest run that any process has started under a lease with {@link #runOnce} or {@link #runAtLeastOnce}.
+     * Returns the latest run that any process has started under a lease with {@link #runOnce} or
+     * {@link #runAtLeastOnce}.
      *
      * @throws LeaseStoreException if the store does not respond
      */
@@ -204,7 +213,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      *
      * @param lease the name of the lease
      * @param listener told of every gain and loss
-     * @return the elector, for its status; closed with this
+     * @return the elector, for its status; it is closed with this manager
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
     public Elector campaign(String lease, OwnershipListener listener) {
@@ -215,8 +224,9 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      * Runs a task on a thread of its own whenever this process is the owner of a lease: {@link Elector#runWhileOwner}.
      *
      * @param lease the name of the lease
-     * @param task run by one process at a time; when it returns while it holds the lease, this process leaves the lease to others
-     * @return the elector, for its status; closed with this
+     * @param task run by one process at a time; when it returns while it holds the lease, this process leaves the lease
+     *     to others
+     * @return the elector, for its status; it is closed with this manager
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
     public Elector runWhileOwner(String lease, OwnedTask task) {
@@ -226,7 +236,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
         return elector;
     }
 
-    /** This process's ownership of a lease, if it is the holder now. */
+    /** Returns this process's ownership of a lease, if it is the holder now. */
     public Optional<Ownership> ownership(String lease) {
         return electors.get(LeaseName.of(lease)).flatMap(Elector::ownership);
     }
@@ -235,7 +245,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      * Asks the store who holds a lease, whether this process is a candidate for it or not.
      *
      * @param lease the name of the lease
-     * @return who holds it, or nothing if nobody does
+     * @return who holds it, or empty if nobody does
      * @throws InterruptedException if interrupted
      * @throws LeaseStoreException if the store does not respond
      */
@@ -283,20 +293,20 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
         return electors.stop(LeaseName.of(lease));
     }
 
-    /** The status of every lease that this process is a candidate for, by name. */
+    /** Returns the status of every lease that this process is a candidate for, by name. */
     public NavigableMap<LeaseName, ElectorStatus> status() {
         return electors.status();
     }
 
-    /** Counts of the requests and batches sent so far. */
+    /** Returns the numbers of requests and batches sent so far. */
     public BatchCounts counts() {
         return store.counts();
     }
 
     /**
-     * Releases all leases, and then closes the store. It waits for listeners, running actions and releases as {@link Elector#close} does.
-     * After an interrupt it returns at once, and the store is closed in the background. Idempotent. Do not call it from a listener, which
-     * it would wait for.
+     * Releases all leases, and then closes the store. It waits for listeners, running actions and releases as
+     * {@link Elector#close} does. After an interrupt it returns at once, and the store is closed in the background.
+     * Idempotent. Do not call it from a listener, which it would wait for.
      */
     @Override
     public void close() {
@@ -355,13 +365,13 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
             this.time = time;
         }
 
-        /** The name of this process among the holders: the host's or pod's name, for example. Required. */
+        /** Sets the name of this process among the holders: the host's or pod's name, for example. Required. */
         public Builder as(String name) {
             holder = name;
             return this;
         }
 
-        /** The fence that each new holder raises before it acts; none by default. */
+        /** Sets the fence that each new holder raises before it acts; none by default. */
         public Builder fencedBy(Fence target) {
             fence = target;
             return this;
@@ -379,7 +389,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
             return this;
         }
 
-        /** How requests to the store are batched. */
+        /** Sets how requests to the store are batched. */
         public Builder batched(BatchLimits how) {
             limits = how;
             return this;
@@ -394,7 +404,8 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
         /**
          * Checks the settings and creates the {@link LeaseManager}.
          *
-         * @throws IllegalArgumentException naming the field, its value and what was expected
+         * @throws IllegalArgumentException if a setting is invalid; the message gives the field, its value and what was
+         *     expected
          */
         public LeaseManager open() {
             return new LeaseManager(this);

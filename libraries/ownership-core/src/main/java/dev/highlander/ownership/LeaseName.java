@@ -18,7 +18,7 @@ public record LeaseName(String value) implements Comparable<LeaseName> {
         }
     }
 
-    /** The name with this text. */
+    /** Returns the name with this text. */
     public static LeaseName of(String value) {
         return new LeaseName(value);
     }

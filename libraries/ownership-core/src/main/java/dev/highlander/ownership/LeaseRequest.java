@@ -5,24 +5,27 @@ import org.jspecify.annotations.Nullable;
 
 /** One atomic operation of a {@link LeaseStore}. Each variant specifies what every store must do. */
 public sealed interface LeaseRequest {
-    /** The lease that the request applies to. */
+    /** Returns the lease that the request applies to. */
     LeaseName lease();
 
     /**
-     * Takes the lease if it is free. Response: {@link LeaseAnswer.Granted}, {@link LeaseAnswer.Held} or {@link LeaseAnswer.Spent}.
+     * Requests a lease. The response depends on the lease's state:
      *
      * <ol>
-     * <li>Free, or expired by the store's clock, and not reserved for another's name: granted with the next epoch.
-     * <li>Held by this very holder (name and token): granted again with the <em>same</em> epoch, and it now lasts until at least
-     * {@code ttl} from the arrival of this request. So a first response that was lost does no harm.
-     * <li>This holder's claim has been released: spent, never to be granted again. So a request that arrives late does no harm.
-     * <li>Anything else: held.
+     * <li>If the lease is free or has expired by the store's clock, and is not reserved for another holder, it is
+     *     {@link LeaseAnswer.Granted} with the next epoch.
+     * <li>If the same holder (name and token) already has it, it is granted again with the <em>same</em> epoch, and
+     *     lasts at least {@code ttl} from the arrival of this request. So it is safe to retry after a lost response.
+     * <li>If this holder has already released it, the response is {@link LeaseAnswer.Spent}. So a delayed request
+     *     cannot take the lease again.
+     * <li>Otherwise the response is {@link LeaseAnswer.Held}.
      * </ol>
      *
-     * <p>A store that frees a dead process's leases early does not do so after a repeated acquisition, until the next renewal.
+     * <p>Some stores free a dead process's leases before they expire. After a repeated acquisition they must not do so,
+     * until the next renewal.
      *
-     * @param lease which lease
-     * @param holder who asks
+     * @param lease the lease's name
+     * @param holder the candidate
      * @param ttl how long it is granted for, counted from the arrival by the store's clock
      */
     record Acquire(LeaseName lease, HolderId holder, Duration ttl) implements LeaseRequest {
@@ -33,14 +36,16 @@ public sealed interface LeaseRequest {
     }
 
     /**
-     * Renews the lease. Response: {@link LeaseAnswer.Renewed} or {@link LeaseAnswer.Lost}.
+     * Extends a lease.
      *
-     * <p>Renewed if this holder has it with this epoch; it then lasts until at least {@code ttl} from the arrival, and never less
-     * than before. A store may renew a lease that has expired if nobody has taken it since: nobody else has acted. Lost is final:
-     * the store never renews that epoch again.
+     * <p>If this holder has the lease with this epoch, the response is {@link LeaseAnswer.Renewed}. The lease then
+     * lasts at least {@code ttl} from the request's arrival, and is never shortened. A store may also renew an expired
+     * lease that nobody else has taken.
      *
-     * @param lease which lease
-     * @param holder who holds it
+     * <p>Otherwise the response is {@link LeaseAnswer.Lost}, and the store never renews that epoch again.
+     *
+     * @param lease the lease's name
+     * @param holder the holder
      * @param epoch the epoch it was granted with
      * @param ttl for how long, counted from the arrival by the store's clock
      */
@@ -66,13 +71,13 @@ public sealed interface LeaseRequest {
     record Release(LeaseName lease, HolderId holder, Epoch epoch, @Nullable String successor, Duration courtesy)
             implements
                 LeaseRequest {
-        /** How long the lease is reserved for the successor. */
+        /** Returns how long the lease is reserved for the successor. */
         public Duration successorGracePeriod() {
             return courtesy;
         }
 
         /**
-         * The former name.
+         * This method has been renamed.
          *
          * @deprecated use {@link #successorGracePeriod}
          */
@@ -93,13 +98,13 @@ public sealed interface LeaseRequest {
     /**
      * Reads the lease. Response: {@link LeaseAnswer.State}.
      *
-     * @param lease which lease
+     * @param lease the lease's name
      */
     record Read(LeaseName lease) implements LeaseRequest {}
 
     /**
-     * Raises the lease's epoch, to repair a store that has lost data. An epoch that is already as high stays. A holder with a lower
-     * epoch loses the lease. Response: {@link LeaseAnswer.State}.
+     * Raises the lease's epoch, to repair a store that has lost data. An epoch that is already as high stays. A holder
+     * with a lower epoch loses the lease. Response: {@link LeaseAnswer.State}.
      *
      * @param lease the lease's name
      * @param atLeast the minimum epoch; the next grant is above it

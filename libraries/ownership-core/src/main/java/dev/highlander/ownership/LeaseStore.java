@@ -7,13 +7,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * The interface that a store implements. Every method is thread-safe and never blocks.
+ * Stores leases, for example in Redis or PostgreSQL. Applications use it through {@link Highlander} or
+ * {@link LeaseManager}; implement it to support another storage system. Every method is thread-safe and never blocks.
  *
  * <ol>
  * <li>Each request is atomic. A batch is a sequence of requests, not a transaction.
  * <li>Leases expire by the store's clock alone. No request carries a timestamp.
  * <li>The epoch grows with every change of owner, and is lost only with the store's data.
- * <li>A request may be executed late or twice, and its response may be lost. {@link LeaseRequest} explains why that is safe.
+ * <li>A request may be executed late or twice, and its response may be lost. {@link LeaseRequest} explains why that is
+ *     safe.
  * </ol>
  */
 public interface LeaseStore extends AutoCloseable {
@@ -21,17 +23,18 @@ public interface LeaseStore extends AutoCloseable {
      * Executes a batch.
      *
      * @param batch the requests, in order; those on different leases are independent
-     * @return one response for each request, in the same order. It fails with {@link LeaseStoreException} if the store is
-     *         unreachable or times out, and then each request may or may not have been executed. It may complete on any thread,
-     *         even before this method returns
+     * @return one response for each request, in the same order. It fails with {@link LeaseStoreException} if the store
+     *     is unreachable or times out, and then each request may or may not have been executed. It may complete on any
+     *     thread, even before this method returns
      */
     CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch);
 
     /**
      * Subscribes to releases of leases.
      *
-     * <p>A notification is a hint: it may be lost, repeated or spurious. The listener runs on a thread of the store and must not
-     * block. If the store is unreachable, it subscribes as soon as it can, and then notifies the listener once for each lease.
+     * <p>A notification is a hint: it may be lost, repeated or spurious. The listener runs on a thread of the store and
+     * must not block. If the store is unreachable, it subscribes as soon as it can, and then notifies the listener once
+     * for each lease.
      *
      * @param listener gets the name of a lease that may be free
      */

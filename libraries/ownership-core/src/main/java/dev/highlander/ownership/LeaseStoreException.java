@@ -1,13 +1,13 @@
 package dev.highlander.ownership;
 
 /**
- * A lease store failed or timed out: each request of the batch may or may not have been executed.
+ * Thrown when a lease store fails or times out. Each request of the batch may or may not have been executed.
  *
  * <p>It is safe to retry with the same holder.
  */
 public class LeaseStoreException extends RuntimeException {
     /**
-     * A failure without a cause.
+     * Creates an exception without a cause.
      *
      * @param message what was attempted, on what, and what was found
      */
@@ -16,10 +16,10 @@ public class LeaseStoreException extends RuntimeException {
     }
 
     /**
-     * A failure with its cause.
+     * Creates an exception with a cause.
      *
      * @param message what was attempted, on what, and what was found
-     * @param cause why
+     * @param cause the underlying failure
      */
     public LeaseStoreException(String message, Throwable cause) {
         super(message, cause);

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * The rules of a lease store as a pure state machine: it maps a request and the store's time to a response.
  *
- * <p>The in-process store, the Raft state machine and the simulator all use it. It is not thread-safe and reads no clock. Times
- * are nanoseconds of the store's monotonic clock.
+ * <p>The in-process store, the Raft state machine and the simulator all use it. It is not thread-safe and reads no
+ * clock. Times are nanoseconds of the store's monotonic clock.
  */
 public class LeaseTable {
     private final Map<LeaseName, Row> rows = new HashMap<>();
 
-    /** Makes an empty table. */
+    /** Creates an empty table. */
     public LeaseTable() {}
 
     /**
-     * A row to be kept or restored: everything the table knows of one lease.
+     * The complete state of one lease, for saving and restoring the table.
      *
      * @param name the lease
      * @param epoch its newest epoch
@@ -56,7 +56,7 @@ public class LeaseTable {
         };
     }
 
-    /** All rows, in no particular order. */
+    /** Returns all rows, in no particular order. */
     public List<Entry> entries(long now) {
         List<Entry> entries = new ArrayList<>(rows.size());
         for (Row row : rows.values()) {
@@ -67,8 +67,8 @@ public class LeaseTable {
     }
 
     /**
-     * Replaces the row of one lease. When restoring rows that were saved under another clock, give each held lease its whole TTL
-     * again.
+     * Replaces the row of one lease. When restoring rows that were saved under another clock, give each held lease its
+     * whole TTL again.
      */
     public void restore(Entry entry, long now) {
         Row row = new Row(entry.name());
@@ -141,7 +141,7 @@ public class LeaseTable {
         boolean released;
         @Nullable
         String successor;
-        /** When the lease, or the courtesy to the successor, is over. */
+        /** When the lease expires, or the successor's grace period ends. */
         long until;
 
         Row(LeaseName name) {

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentMap;
 public final class LocalFence implements Fence {
     private final ConcurrentMap<LeaseName, Mark> marks = new ConcurrentHashMap<>();
 
-    /** Makes a fence that has seen nothing. */
+    /** Creates a fence that has seen nothing. */
     public LocalFence() {}
 
     @Override
@@ -49,7 +49,7 @@ public final class LocalFence implements Fence {
         return CompletableFuture.completedFuture(seen(lease));
     }
 
-    /** The highest epoch seen, {@link Epoch#NONE} if none. */
+    /** Returns the highest epoch seen, {@link Epoch#NONE} if none. */
     public Epoch seen(LeaseName lease) {
         Mark mark = marks.get(lease);
         return mark == null ? Epoch.NONE : mark.epoch;

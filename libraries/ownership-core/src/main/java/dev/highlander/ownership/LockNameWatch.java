@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once if a process seems to take a lock for each entity under names whose records stay. Those cannot be deleted unasked: version 0.3.0
- * and earlier would start such a name at epoch 1 again. Thread-safe.
+ * Logs one warning if a process uses very many lock names, such as one for each order, without the suffix
+ * {@code .ephemeral}. The store keeps a record of each such name forever. It cannot delete them by itself, because
+ * version 0.3.0 and earlier would then restart their epochs at 1. Thread-safe.
  */
 final class LockNameWatch {
     static final int MANY = 1_000;

@@ -13,7 +13,10 @@ public enum Loss {
     /** The elector was closed. */
     STOPPED;
 
-    /** Whether it was planned. Then the lease is still held while {@link OwnershipListener#lost} runs, so final writes are possible. */
+    /**
+     * Returns whether the ownership was given up on purpose. If so, the lease is still held while
+     * {@link OwnershipListener#lost} runs, so final writes are possible.
+     */
     public boolean planned() {
         return this == HANDED_OVER || this == STOPPED;
     }

@@ -9,11 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A held lease: its epoch, which is the fencing token, and the time for which the holder may still act. Thread-safe.
  *
- * <p>While {@link #isHeld()} returns true, no other elector on the same store holds this lease, provided that the clocks' rates differ by
- * less than the configured drift and the store keeps its data. A write can still arrive late, because the process may pause after the
- * check. So send {@link #epoch()} with every write, and have the target reject lower epochs ({@link Fence}).
+ * <p>While {@link #isHeld()} returns true, no other elector on the same store holds this lease, provided that the
+ * clocks' rates differ by less than the configured drift and the store keeps its data. A write can still arrive late,
+ * because the process may pause after the check. So send {@link #epoch()} with every write, and have the target reject
+ * lower epochs ({@link Fence}).
  *
  * <p>Once it has ended, it stays ended. Acquiring the lease again gives a new ownership with a higher epoch.
+ *
+ * <pre>{@code
+ * while (ownership.isHeld()) {
+ *     ownership.runWithin(Duration.ofSeconds(1), () -> database.write(next(), ownership.epoch()));
+ * }
+ * }</pre>
  */
 public final class Ownership {
     private final LeaseName lease;
@@ -38,14 +45,14 @@ public final class Ownership {
     private enum Phase {
         /** Actions may begin. */
         OPEN,
-        /** Being handed over: none may begin, the lease stands. */
+        /** The lease is being handed over. It is still held, but no new action may begin. */
         CLOSING,
-        /** Over. */
+        /** The ownership has ended. */
         ENDED
     }
 
     /**
-     * Makes an ownership that has just been gained.
+     * Creates an ownership that has just been gained.
      *
      * @param deadline by the clock
      * @param time the elector's monotonic clock
@@ -66,29 +73,29 @@ public final class Ownership {
         this.handOver = handOver;
     }
 
-    /** The lease that is owned. */
+    /** Returns the lease that is owned. */
     public LeaseName lease() {
         return lease;
     }
 
-    /** The holder: its configured name, and the token of this claim. */
+    /** Returns the holder: its configured name, and the token of this claim. */
     public HolderId holder() {
         return holder;
     }
 
-    /** The fencing token: higher than that of every earlier holder. */
+    /** Returns the fencing token: higher than that of every earlier holder. */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** Whether an action may begin at this instant. It may be false right afterwards. */
+    /** Returns whether an action may begin at this instant. It may be false right afterwards. */
     public boolean isHeld() {
         return phase == Phase.OPEN && !remaining().isZero();
     }
 
     /**
-     * How long the lease may be relied upon from now, unless it is renewed meanwhile; zero once it has ended. Positive also while
-     * it is being handed over, so that final writes are possible.
+     * Returns how long the lease may be relied upon from now, unless it is renewed meanwhile; zero once it has ended.
+     * Positive also while it is being handed over, so that final writes are possible.
      */
     public Duration remaining() {
         long left = left();
@@ -130,13 +137,14 @@ public final class Ownership {
     }
 
     /**
-     * Runs an action if the ownership lasts for it. A planned hand-over waits for it. If it ends with a target's refusal
-     * ({@link StaleEpochException}), that is {@linkplain #markFenced(StaleEpochException) reported}.
+     * Runs an action, provided that the ownership will last at least for {@code bound}. A planned hand-over waits for
+     * the action. If the action throws a {@link StaleEpochException}, the ownership is
+     * {@linkplain #markFenced(StaleEpochException) marked as fenced}.
      *
      * @param bound the longest time that the action's effects may take to happen
      * @param action what to do
      * @return what the action returns
-     * @throws OwnershipLostException if it was refused; nothing was done
+     * @throws OwnershipLostException if the ownership does not last that long; the action was not run
      * @throws E if the action throws it
      */
     public <T extends @Nullable Object, E extends Exception> T within(Duration bound, Action<T, E> action) throws E {
@@ -153,7 +161,7 @@ public final class Ownership {
      *
      * @param bound the longest time that the action's effects may take to happen
      * @param action what to do
-     * @throws OwnershipLostException if it was refused; nothing was done
+     * @throws OwnershipLostException if the ownership does not last that long; the action was not run
      * @throws E if the action throws it
      */
     public <E extends Exception> void runWithin(Duration bound, VoidAction<E> action) throws E {
@@ -174,11 +182,12 @@ public final class Ownership {
     }
 
     /**
-     * Reports that a target rejected a write because it has seen a higher epoch. The ownership ends with {@link Loss#SUPERSEDED}, the lease
-     * is released once running actions have finished, and the elector acts only above that epoch from now on ({@link EpochRegression}).
+     * Reports that a target rejected a write because it has seen a higher epoch. The ownership ends with
+     * {@link Loss#SUPERSEDED}, the lease is released once running actions have finished, and the elector acts only
+     * above that epoch from now on ({@link EpochRegression}).
      *
-     * <p>This matters only after the store has lost data; otherwise the lease would have expired already. {@link #within} and the bundled
-     * fences call it for you. It may be called from any thread, and more than once.
+     * <p>This matters only after the store has lost data; otherwise the lease would have expired already.
+     * {@link #within} and the bundled fences call it for you. It may be called from any thread, and more than once.
      *
      * @param seen the highest epoch that the target has seen; ignored unless it is above this ownership's
      */
@@ -189,7 +198,7 @@ public final class Ownership {
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #markFenced}
      */
@@ -211,7 +220,7 @@ public final class Ownership {
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #markFenced}
      */
@@ -221,7 +230,10 @@ public final class Ownership {
         markFenced(refusal);
     }
 
-    /** The reading of the elector's time source at which the ownership is over, unless the lease is renewed before. */
+    /**
+     * Returns the reading of the elector's time source at which the ownership is over, unless the lease is renewed
+     * before.
+     */
     public long deadline() {
         return deadline;
     }
@@ -248,8 +260,10 @@ public final class Ownership {
         deadline = until;
     }
 
-    /** Nothing begins any more; the lease stands until it is released. Returns the reading
-     * at which all that is in flight is over by its bounds. */
+    /**
+     * Rejects new actions, while the lease is still held. Returns the time by which all running actions should have
+     * finished.
+     */
     synchronized long close() {
         if (phase == Phase.OPEN) {
             phase = Phase.CLOSING;
@@ -257,7 +271,7 @@ public final class Ownership {
         return busyUntil;
     }
 
-    /** It is over. */
+    /** Marks the ownership as ended. */
     void end() {
         phase = Phase.ENDED;
     }
@@ -277,7 +291,7 @@ public final class Ownership {
         return phase == Phase.ENDED ? 0 : deadline - time.nanos();
     }
 
-    /** Checked once more together with the noting, so that who closes the ownership sees every action that may go on. */
+    /** Checks the ownership and registers an action in one atomic step, so that a hand-over cannot miss the action. */
     private synchronized void enter(Duration bound) {
         long now = time.nanos();
         if (phase != Phase.OPEN || deadline - now < bound.toNanos()) {

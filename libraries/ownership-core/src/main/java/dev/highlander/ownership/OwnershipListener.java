@@ -1,33 +1,35 @@
 package dev.highlander.ownership;
 
 /**
- * Notified once of each gain of a lease and once of its loss, in this order, one call at a time.
+ * Receives a call when this process gains a lease, and another when it loses it. The calls come in that order, one at a
+ * time, on a thread of the elector.
  *
- * <p>Calls come on a thread of the elector, {@link #gained} only after the epoch is known and the fence raised. A new ownership is
- * not asked for before {@link #lost} of the old one has returned. An exception is logged and changes nothing.
+ * <p>{@link #gained} is called only after the fence has been raised. The elector does not compete for the lease again
+ * until {@link #lost} has returned. If a method throws an exception, it is logged and otherwise ignored.
  */
 public interface OwnershipListener {
     /**
-     * This process is the owner. Start the work elsewhere and return: {@link #lost} is not called until this has returned.
+     * Called when this process becomes the owner. Start the work on another thread and return, because {@link #lost} is
+     * not called until this method has returned.
      *
      * @param ownership check it before each action, and send its epoch with each write
      */
     void gained(Ownership ownership);
 
     /**
-     * This process is no longer the owner: stop, and return when everything has stopped.
+     * Called when this process is no longer the owner. Stop the work, and return once it has stopped.
      *
-     * <p>If the loss is {@linkplain Loss#planned() planned}, the lease is released only when this returns and the actions inside
-     * {@link Ownership#within} have ended, or their time is over; until then final writes may be made with the ownership's epoch
-     * while {@link Ownership#remaining} is positive.
+     * <p>If the loss is {@linkplain Loss#planned() planned}, the elector releases the lease only after this method and
+     * all actions in {@link Ownership#within} have finished or timed out. Until then you may make final writes with the
+     * ownership's epoch, as long as {@link Ownership#remaining} is positive.
      *
-     * @param ownership the same that was gained
-     * @param loss why
+     * @param ownership the ownership that was passed to {@link #gained}
+     * @param loss the reason
      */
     void lost(Ownership ownership, Loss loss);
 
     /**
-     * A renewal has failed; the ownership lasts until its deadline.
+     * Called when a renewal fails. The ownership continues until its deadline, and the elector retries.
      *
      * @param ownership the one that is at risk
      * @param reason what failed
@@ -35,7 +37,7 @@ public interface OwnershipListener {
     default void degraded(Ownership ownership, String reason) {}
 
     /**
-     * A renewal has succeeded again.
+     * Called when a renewal succeeds after earlier ones have failed.
      *
      * @param ownership the one that was at risk
      */

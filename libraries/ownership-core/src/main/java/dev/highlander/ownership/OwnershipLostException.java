@@ -3,10 +3,11 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * An action was rejected because the ownership has ended, is being handed over, or does not last for the action's bound.
+ * Thrown when an action is rejected because the ownership has ended, is being handed over, or does not last for the
+ * action's bound.
  *
- * <p>If it {@linkplain #isOver is over}, stop: the listener is notified when this process gains the lease again. Otherwise
- * retry later, since a renewal may still succeed and no listener is notified of that.
+ * <p>If it {@linkplain #isOver is over}, stop: the listener is notified when this process gains the lease again.
+ * Otherwise retry later, since a renewal may still succeed and no listener is notified of that.
  */
 public class OwnershipLostException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -14,7 +15,7 @@ public class OwnershipLostException extends RuntimeException {
     private final boolean over;
 
     /**
-     * Refuses an action.
+     * Creates the exception for a rejected action.
      *
      * @param lease the lease
      * @param epoch the epoch of the ownership
@@ -29,7 +30,10 @@ public class OwnershipLostException extends RuntimeException {
         this.over = remaining.isZero();
     }
 
-    /** Whether the ownership has ended or is being handed over; false if only too little time was left for the action. */
+    /**
+     * Returns whether the ownership has ended or is being handed over; false if only too little time was left for the
+     * action.
+     */
     public boolean isOver() {
         return over;
     }

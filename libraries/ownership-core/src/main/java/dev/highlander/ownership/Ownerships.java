@@ -16,7 +16,7 @@ public final class Ownerships extends LeaseManager {
         super(settings);
     }
 
-    /** As {@link LeaseManager#over}. */
+    /** Like {@link LeaseManager#over}. */
     public static Builder over(LeaseStore store, TimeSource time) {
         return new Builder(store, time);
     }

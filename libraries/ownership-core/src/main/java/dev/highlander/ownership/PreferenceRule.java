@@ -3,17 +3,19 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * Decides when an owner makes way for the preferred holder: the pure part of {@link PreferenceWatch}.
+ * Decides when an owner hands its lease over to the preferred holder. {@link PreferenceWatch} does the I/O.
  *
  * <ol>
- * <li>The preferred holder shows that it is there by a lease of its own, its <em>presence</em>. One life of it is one epoch of that lease.
- * <li>It is made way for when it has been there without a break, and this ownership has lasted, for the stay-time. So a preferred
- * holder that comes and goes moves nothing, and the owner changes at most once in a stay-time for this reason.
- * <li>If this process becomes the owner again while the same life of the preferred holder goes on, the hand-over was in vain (its
- * target is out of its reach, say): each time, the stay-time doubles, up to 64 times.
+ * <li>The preferred holder shows that it is running by holding a second lease, the <em>presence</em> lease. A new epoch
+ *     of that lease means that it was away in between.
+ * <li>The owner hands over once both that presence and its own ownership have lasted for {@link Preference#stay}. So a
+ *     preferred holder that keeps restarting causes no hand-over.
+ * <li>If the lease returns to this process although the preferred holder is still present, the hand-over has failed,
+ *     perhaps because that holder cannot reach its fence. The wait then doubles each time, up to 64 times its
+ *     configured length.
  * </ol>
  *
- * <p>Instants are nanoseconds of the owner's monotonic clock. Not thread-safe.
+ * <p>Times are nanoseconds of the owner's monotonic clock. Not thread-safe.
  */
 final class PreferenceRule {
     private static final int MOST_DOUBLINGS = 6;
@@ -35,7 +37,7 @@ final class PreferenceRule {
         gainedAt = now;
     }
 
-    /** Whether to hand over now that the presence has been found like this. */
+    /** Returns whether to hand over now, given the current state of the presence lease. */
     boolean yields(Lease presence, long now) {
         HolderId there = presence.holder();
         if (there == null || !there.name().equals(preferred)) {

@@ -5,9 +5,10 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks, while this process is the owner, whether the preferred holder is there, and hands over to it in time.
+ * Hands a lease over to its preferred holder when the {@link PreferenceRule} says so.
  *
- * <p>It reads the presence lease once in each renewal interval. A read that fails is no news: nothing is handed over by guess.
+ * <p>While this process is the owner, it reads the preferred holder's presence lease once in each renewal interval. A
+ * failed read never causes a hand-over.
  */
 final class PreferenceWatch implements OwnershipListener {
     private final OwnershipListener listener;

@@ -19,13 +19,17 @@ import org.slf4j.Logger;
  * Decides whether this process runs one scheduled time. It never blocks, so a simulation can drive it.
  *
  * <ol>
- * <li>Read the {@link RunRecord}. If it is behind what this process saw earlier, the store has lost data: write that back first.
- * <li>If the time has been started, skip it without touching the lease, which another process may need for a later time.
- * <li>If a run holds the lease and renews it on time, skip. Any other holder is about to release the lease, start a run or expire: wait,
- * and begin again.
+ * <li>Read the {@link RunRecord}. If it is behind what this process saw earlier, the store has lost data: write that
+ *     back first.
+ * <li>If the time has been started, skip it without touching the lease, which another process may need for a later
+ *     time.
+ * <li>If a run holds the lease and renews it on time, skip. Any other holder is about to release the lease, start a run
+ *     or expire: wait, and begin again.
  * <li>Take the lease, and read the record again under it.
- * <li>Before repeating an abandoned run, count its crashes ({@link RunRepeats}). At the limit, record it as failed instead.
- * <li>Record the start. The task starts only if the lease is still held after that, so every later holder reads the new record.
+ * <li>Before repeating an abandoned run, count its crashes ({@link RunRepeats}). At the limit, record it as failed
+ *     instead.
+ * <li>Record the start. The task starts only if the lease is still held after that, so every later holder reads the new
+ *     record.
  * </ol>
  */
 final class RunAttempt {
@@ -33,7 +37,7 @@ final class RunAttempt {
             Duration.ofMillis(250));
 
     /**
-     * What the attempt came to.
+     * The result of the attempt.
      *
      * @param lock held, with the start recorded, if the outcome is {@link RunOutcome#RAN}
      */
@@ -76,7 +80,7 @@ final class RunAttempt {
         this.locks = locks;
     }
 
-    /** Begins. Cancelling the result gives the attempt up. */
+    /** Starts the attempt. Cancelling the returned future aborts it. */
     CompletableFuture<Decision> start() {
         waitingSince = time.nanos();
         look();

@@ -10,6 +10,9 @@ public enum RunOutcome {
     OUTDATED,
     /** Skipped: the lease is held by a run for an earlier time that has not ended, or as a plain lock. */
     BUSY,
-    /** Skipped, and recorded as failed: too many runs for this time have crashed or hung. Only from {@link LeaseManager#runAtLeastOnce}. */
+    /**
+     * Skipped, and recorded as failed: too many runs for this time have crashed or hung. Only from
+     * {@link LeaseManager#runAtLeastOnce}.
+     */
     GAVE_UP
 }

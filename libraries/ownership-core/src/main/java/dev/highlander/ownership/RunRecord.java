@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the store knows about the runs under one lease. Each value is the epoch of a companion lease that nobody holds, because an epoch is
- * durable and only grows on every store.
+ * The stored state of a scheduled task's latest run.
+ *
+ * <p>A lease store has no general-purpose values, but an epoch is a durable number that only grows. So each value is
+ * stored as the epoch of a companion lease that nobody holds.
  *
  * @param started {@code <lease>/last-run}: the latest scheduled time that was started, in milliseconds since 1970
  * @param runEpoch {@code <lease>/run-by}: the lease's epoch when that run started

@@ -4,10 +4,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * How often the run for a scheduled time has crashed or hung. As in {@link RunRecord}, each value is the epoch of a companion lease. They are
- * read only before a run is repeated.
+ * How often the run for a scheduled time has crashed or hung. As in {@link RunRecord}, each value is the epoch of a
+ * companion lease. They are read only before a run is repeated.
  *
- * @param crashes {@code <lease>/crashes}: 128 times the scheduled time in milliseconds, plus the crashes before its latest run
+ * @param crashes {@code <lease>/crashes}: 128 times the scheduled time in milliseconds, plus the crashes before its
+ *     latest run
  * @param survived {@code <lease>/survived}: the epoch of the latest run that was abandoned by a process that went on
  */
 record RunRepeats(Epoch crashes, Epoch survived) {

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The blocking side of a {@link RunAttempt}: waits for its decision, runs the task on the caller's thread, and records the end. */
+/**
+ * Runs a scheduled task for {@link LeaseManager#runOnce}. It waits until a {@link RunAttempt} has decided that this
+ * process may run the task, runs it on the caller's thread, and records the result.
+ */
 final class ScheduledRunner {
     /** How often this process may abandon one scheduled time before it counts as a crash: the run itself may be the cause. */
     private static final int EXCUSED_RUNS = 3;

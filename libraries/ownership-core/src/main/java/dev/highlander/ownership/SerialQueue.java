@@ -8,8 +8,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * Runs tasks one after the other, in order, on another executor. At most one of that executor's threads is busy with it. While the executor
- * has no thread for it, the queue is stalled and keeps trying.
+ * Runs tasks one at a time and in order, on at most one thread of another executor. If that executor cannot provide a
+ * thread, the tasks stay queued and the queue retries.
  */
 final class SerialQueue {
     private static final Duration RETRY = Duration.ofMillis(250);

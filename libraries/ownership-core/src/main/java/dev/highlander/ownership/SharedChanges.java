@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets many listeners share few subscriptions of a store.
+ * Combines the subscriptions of many listeners into a few subscriptions at the store.
  *
- * <p>The leases that are asked for within a window become one subscription, which ends when nobody listens to any of them. A lease that
- * was released in the meantime would have been missed, so once subscribed everybody in it is woken, as a store does that was out of reach.
+ * <p>All leases that are subscribed to within a short window share one subscription, which ends with its last listener.
+ * A release during that window would be missed, so the listeners are notified once when the subscription starts.
  */
 final class SharedChanges implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedChanges.class);
@@ -82,7 +82,7 @@ final class SharedChanges implements AutoCloseable {
         return fresh;
     }
 
-    /** Subscribes to what has been gathered, and tells what that was. */
+    /** Subscribes to the leases collected so far, and returns them. */
     private Collection<LeaseName> subscribeGathered() {
         Map<LeaseName, Watched> together;
         Group group;
@@ -159,7 +159,7 @@ final class SharedChanges implements AutoCloseable {
     /** A lease that somebody listens to. */
     private static final class Watched {
         final Set<Listener> listeners = new CopyOnWriteArraySet<>();
-        /** What it was subscribed with; null while it is gathered. */
+        /** The shared subscription; null until it has been made. */
         @Nullable
         Group group;
     }
@@ -174,7 +174,7 @@ final class SharedChanges implements AutoCloseable {
         }
     }
 
-    /** One registration; its identity is what ends it. */
+    /** One subscription. It is compared by identity, so the same listener can subscribe twice. */
     private static final class Listener {
         final Consumer<LeaseName> told;
 

@@ -1,8 +1,8 @@
 package dev.highlander.ownership;
 
 /**
- * A target rejected a write because it has seen a higher epoch. The sender is no longer the owner: it must stop, and call
- * {@link Ownership#markFenced(StaleEpochException)}.
+ * Thrown when a {@link Fence} rejects a write because it has seen a higher epoch. The sender is no longer the owner: it
+ * must stop, and call {@link Ownership#markFenced(StaleEpochException)}.
  */
 public class StaleEpochException extends RuntimeException {
     private final LeaseName lease;
@@ -23,17 +23,17 @@ public class StaleEpochException extends RuntimeException {
         this.highest = highest;
     }
 
-    /** The lease of the rejected write. */
+    /** Returns the lease of the rejected write. */
     public LeaseName lease() {
         return lease;
     }
 
-    /** The epoch of the rejected write. */
+    /** Returns the epoch of the rejected write. */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** The highest epoch that the target has seen. */
+    /** Returns the highest epoch that the target has seen. */
     public Epoch highest() {
         return highest;
     }

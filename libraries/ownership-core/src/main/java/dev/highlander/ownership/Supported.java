@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a package, without its subpackages, or a single type as meant for applications. Other classes are public only because Highlander's
- * modules share them.
+ * Marks a package, without its subpackages, or a single type as meant for applications. Other classes are public only
+ * because Highlander's modules share them.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

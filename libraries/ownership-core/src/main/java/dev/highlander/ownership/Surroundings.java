@@ -6,7 +6,8 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
- * An elector's dependencies. Many electors may share them, and closing an elector closes none. {@link Highlander} sets them up for you.
+ * An elector's dependencies. Many electors may share them, and closing an elector closes none. {@link Highlander} sets
+ * them up for you.
  *
  * @param store the lease store
  * @param time the monotonic clock and timers
@@ -19,24 +20,27 @@ import org.slf4j.Logger;
 @Deprecated(since = "0.3.0")
 public record Surroundings(LeaseStore store, TimeSource time, Fence fence, RandomGenerator random, Executor announcer,
         Logger log) {
-    /** No fence to raise, a secure random seed, platform threads for the listeners, and the elector's own log. */
+    /**
+     * Returns the default context. It has no fence, uses a secure random generator, runs listeners on platform threads,
+     * and writes to the elector's logger.
+     */
     public static Surroundings of(LeaseStore store, TimeSource time) {
         ElectorContext defaults = ElectorContext.of(store, time);
         return new Surroundings(store, time, defaults.fence(), defaults.random(), defaults.listenerExecutor(),
                 defaults.log());
     }
 
-    /** A copy with this fence. */
+    /** Returns a copy with this fence. */
     public Surroundings withFence(Fence other) {
         return new Surroundings(store, time, other, random, announcer, log);
     }
 
-    /** A copy with this random generator. */
+    /** Returns a copy with this random generator. */
     public Surroundings withRandom(RandomGenerator other) {
         return new Surroundings(store, time, fence, other, announcer, log);
     }
 
-    /** A copy with listeners run by this executor. */
+    /** Returns a copy with listeners run by this executor. */
     public Surroundings withAnnouncer(Executor other) {
         return new Surroundings(store, time, fence, random, other, log);
     }

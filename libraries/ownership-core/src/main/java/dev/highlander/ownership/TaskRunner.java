@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs a task on a thread of its own while its process is the owner, and has it stopped before the loss counts as told. */
+/**
+ * Implements {@link Elector#runWhileOwner}. It starts the task on its own thread when the lease is gained. When the
+ * lease is lost, it interrupts the task and waits for it to end.
+ */
 final class TaskRunner implements OwnershipListener {
     private final OwnedTask task;
     private final Logger log;
@@ -36,7 +39,7 @@ final class TaskRunner implements OwnershipListener {
         }
     }
 
-    /** The top of the task's thread. */
+    /** Runs the task on its thread, and handles each way in which it can end. */
     private void run(Ownership ownership) {
         ownership.setInterrupt(Thread.currentThread()::interrupt);
         try {

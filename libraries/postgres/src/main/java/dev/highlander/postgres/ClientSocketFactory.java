@@ -10,17 +10,18 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the driver's sockets: TCP, or the Unix socket that {@code socketFactoryArg} names. The socket timeout of both bounds writes, too.
+ * Creates the JDBC driver's sockets. It uses TCP, unless {@code socketFactoryArg} names a Unix socket. In both cases
+ * the socket timeout also applies to writes.
  *
- * <p>Public because the driver makes it by its name ({@code socketFactory}).
+ * <p>The class is public only because the driver instantiates it by name ({@code socketFactory}).
  */
 public final class ClientSocketFactory extends SocketFactory {
     private final @Nullable String path;
 
     /**
-     * For the driver.
+     * Called by the JDBC driver.
      *
-     * @param properties those of the connection
+     * @param properties the connection's properties
      */
     public ClientSocketFactory(Properties properties) {
         path = properties.getProperty("socketFactoryArg");

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.postgresql.PGProperty;
 
 /**
- * A connection string with the meaning that libpq gives it, in the terms of the JDBC driver.
+ * A PostgreSQL connection string, parsed by the rules of libpq and converted to settings for the JDBC driver.
  *
  * @param hosts one or more {@code host[:port]}, separated by commas; {@code localhost} stands in for a Unix socket
  * @param database the database's name
@@ -46,7 +46,8 @@ public record ConnectionString(String hosts, String database, Map<String, String
     /**
      * Reads a URL ({@code postgres://}, {@code postgresql://}, {@code jdbc:postgresql://}) or {@code key=value} pairs.
      *
-     * @param environment its {@code PG*} variables give what the text leaves out; {@code HOME} is where {@code .postgresql} is
+     * @param environment the environment variables: {@code PG*} supply missing settings, and {@code HOME} locates
+     *     {@code .postgresql}
      * @throws IllegalArgumentException saying what is wrong and what was expected, without a password
      */
     public static ConnectionString parse(String text, Map<String, String> environment) {
@@ -80,13 +81,13 @@ public record ConnectionString(String hosts, String database, Map<String, String
                 properties);
     }
 
-    /** The JDBC URL without the properties, which are passed to the driver separately. */
+    /** Returns the JDBC URL without the properties, which are passed to the driver separately. */
     public String jdbcUrl() {
         return "jdbc:postgresql://" + hosts + "/"
                 + URLEncoder.encode(database, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** Fit for logs: no password. */
+    /** Returns the connection string without its password, for logs. */
     @Override
     public String toString() {
         String user = properties.getOrDefault("user", "");

@@ -17,10 +17,10 @@ public final class Connections {
     private Connections() {}
 
     /**
-     * A data source.
+     * Creates a data source.
      *
-     * @param properties the driver's
-     * @param timeout for each read and write, also of the login; rounded up to seconds
+     * @param properties the JDBC driver's properties
+     * @param timeout the timeout of each read and write, including the login; rounded up to seconds
      * @throws SQLException if the driver does not know a property
      */
     public static PGSimpleDataSource source(String jdbcUrl, Map<String, String> properties, Duration timeout)
@@ -38,14 +38,14 @@ public final class Connections {
         return source;
     }
 
-    /** An unconnected TCP socket whose timeout bounds writes, too. */
+    /** Returns an unconnected TCP socket whose timeout bounds writes, too. */
     public static Socket tcpSocket() {
         return new TcpSocket();
     }
 
     /**
-     * Whether the connection goes through a pooler, so that session state must not be used. A pooler is detected by the
-     * process id that it reports at login.
+     * Returns whether the connection goes through a pooler, so that session state must not be used. A pooler is
+     * detected by the process id that it reports at login.
      */
     public static boolean isPooled(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
@@ -55,7 +55,10 @@ public final class Connections {
         }
     }
 
-    /** The first line of a failure, with the cause where the driver's own words hide it ("The connection attempt failed."). */
+    /**
+     * Returns a one-line description of a failure. It includes the cause, because the driver's own message is often
+     * only "The connection attempt failed."
+     */
     public static String describe(SQLException failure) {
         String message = firstLine(failure);
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {

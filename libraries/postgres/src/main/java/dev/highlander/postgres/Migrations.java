@@ -16,8 +16,8 @@ import java.util.zip.CRC32;
 /**
  * Applies a store's SQL scripts, each once.
  *
- * <p>The history table, the checksums and the scripts' placeholder are those of Flyway, which earlier versions used: either version
- * accepts what the other has made. So a script must never change once it is released.
+ * <p>The history table, the checksums and the scripts' placeholder are those of Flyway, which earlier versions used:
+ * either version accepts what the other has made. So a script must never change once it is released.
  */
 public final class Migrations {
     private static final String SCHEMA_PLACEHOLDER = "${flyway:defaultSchema}";

@@ -25,19 +25,19 @@ import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
 
 /**
- * TLS with the files that libpq reads and the driver does not. They are read for each connection, so renewed ones need no restart. The
- * driver checks the host name.
+ * Sets up TLS from PEM files that libpq accepts but the JDBC driver cannot read. The files are read for each
+ * connection, so a renewed certificate needs no restart. The driver checks the host name.
  *
- * <p>Public because the driver makes it by its name ({@code sslfactory}).
+ * <p>The class is public only because the driver instantiates it by name ({@code sslfactory}).
  */
 public final class PemSslFactory extends WrappedFactory {
     /** Protects a key store that never leaves memory. */
     private static final String IN_MEMORY = "unused";
 
     /**
-     * For the driver.
+     * Called by the JDBC driver.
      *
-     * @param properties those of the connection
+     * @param properties the connection's properties
      * @throws PSQLException naming the file that cannot be used
      */
     public PemSslFactory(Properties properties) throws PSQLException {

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Chooses the schema of a store for which none is configured. The first that applies:
+ * Chooses the schema for a store's tables if none is configured. It takes the first of these that applies:
  *
  * <ol>
- *   <li>a schema on the search path that Highlander has set up before;
- *   <li>{@code public}, if the store's table is there and the role has any right on it: earlier versions always used {@code public}, and
- *       must exclude this one;
- *   <li>a schema on the search path that has the table, made by a Go controller;
- *   <li>the first schema on the search path that exists, or else the first that it names.
+ * <li>a schema on the search path that Highlander has set up before;
+ * <li>{@code public}, if the store's table is there and the role has any right on it: earlier versions always used
+ *     {@code public}, and must exclude this one;
+ * <li>a schema on the search path that has the table, made by a Go controller;
+ * <li>the first schema on the search path that exists, or else the first that it names.
  * </ol>
  */
 public final class Schemas {
@@ -45,9 +45,9 @@ public final class Schemas {
     private Schemas() {}
 
     /**
-     * The schema to use.
+     * Returns the schema to use.
      *
-     * @param properties those of the connection string
+     * @param properties the properties from the connection string
      * @param table the store's main table
      * @param history the table of its migrations
      * @throws SQLException also if the schema's name is not usable

@@ -19,7 +19,10 @@ import org.postgresql.util.ServerErrorMessage;
  * server's connections.
  */
 public final class SynchronousStandby {
-    /** An SQL expression for the committing transaction: without it, a role's settings may hide the warning. */
+    /**
+     * An SQL expression that turns warnings on for the current transaction. Without it, a role's settings could hide
+     * the warning about an unconfirmed commit.
+     */
     public static final String SHOW_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
     private static final String NOT_IN_PREREQUISITE_STATE = "55000";
@@ -44,10 +47,11 @@ public final class SynchronousStandby {
     }
 
     /**
-     * To be called before the first write after a failure, so that no further backend joins those that wait.
+     * Checks that no earlier commit is still waiting for the standby. Call it before the first write after a failure,
+     * so that waiting backends do not pile up.
      *
      * @param overdue how long a commit of this role must have waited to count
-     * @throws SQLException if one has
+     * @throws SQLException if a commit has waited that long
      */
     public static void requireNoneWaiting(Connection connection, Duration overdue) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement("""

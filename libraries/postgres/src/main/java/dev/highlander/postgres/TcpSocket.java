@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A socket whose timeout also ends a write that makes no progress. When packets are dropped, a statement larger than the send buffer
- * otherwise blocks until TCP gives up, after about 15 minutes.
+ * A socket whose timeout also ends a write that makes no progress. When packets are dropped, a statement larger than
+ * the send buffer otherwise blocks until TCP gives up, after about 15 minutes.
  */
 final class TcpSocket extends Socket {
     /** The driver hands a long message over in pieces above this size; a shorter message always fits into the send buffer. */

@@ -9,7 +9,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the driver do with {@code sslmode}, {@code sslrootcert} and {@code sslkey} what libpq does. */
+/**
+ * Translates libpq's {@code sslmode}, {@code sslrootcert} and {@code sslkey} to JDBC driver properties with the same
+ * effect.
+ */
 final class TlsSettings {
     /** The {@code sslrootcert} that stands for the CAs which the platform trusts. */
     static final String SYSTEM = "system";

@@ -18,7 +18,10 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** A Unix domain socket as the {@link Socket} that the driver expects, for one thread at a time. TCP's options have no effect. */
+/**
+ * A Unix domain socket as the {@link Socket} that the driver expects, for one thread at a time. TCP's options have no
+ * effect.
+ */
 final class UnixSocket extends Socket {
     private static final int CHUNK = 64 * 1024;
 

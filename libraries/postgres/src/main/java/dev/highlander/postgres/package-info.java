@@ -1,8 +1,9 @@
 /**
- * What the lease store and the object store need alike from PostgreSQL: connection strings with libpq's meaning, sockets that time out
- * in both directions, client keys in PEM, the choice of a schema, and commits that a synchronous standby has confirmed.
+ * PostgreSQL support that the lease store and the object store share. It parses libpq connection strings, adds write
+ * timeouts to sockets, reads PEM client keys, chooses a schema, and checks that a synchronous standby has confirmed a
+ * commit.
  *
- * <p>Internal: programs configure the stores, not these classes.
+ * <p>Applications configure the stores, and do not use these classes directly.
  */
 @NullMarked
 package dev.highlander.postgres;

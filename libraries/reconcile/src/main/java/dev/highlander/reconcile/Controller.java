@@ -20,6 +20,15 @@ import org.slf4j.LoggerFactory;
  * <p>A failed key is retried with a per-key backoff, which a success resets. Only the first failure, a change in the
  * type of failure, and the recovery are logged. A conflict (409) is retried in the same way, but logged at debug level.
  *
+ * <pre>{@code
+ * Controller<String> controller = Controller.named("sites").<String>reconciler(name -> {
+ *     deploy(name);
+ *     return Outcome.done();
+ * }).workers(4).time(time).build();
+ * controller.start();
+ * controller.enqueue("shop");
+ * }</pre>
+ *
  * @param <K> the key type
  */
 public final class Controller<K> implements AutoCloseable {
@@ -76,8 +85,8 @@ public final class Controller<K> implements AutoCloseable {
     }
 
     /**
-     * Call this while reconciling a key that needs no work. If the key has {@linkplain Builder#lowPriority low priority},
-     * the next such key gets its turn.
+     * Call this while reconciling a key that needs no work. If the key has {@linkplain Builder#lowPriority low
+     * priority}, the next such key gets its turn.
      */
     public void passTurn(K key) {
         queue.passTurn(key);
@@ -266,8 +275,8 @@ public final class Controller<K> implements AutoCloseable {
         }
 
         /**
-         * Selects keys that get only every fifth turn while others wait. A key is tested whenever it is added, so adding it again can
-         * raise its priority. By default all keys are equal.
+         * Selects keys that get only every fifth turn while others wait. A key is tested whenever it is added, so
+         * adding it again can raise its priority. By default all keys are equal.
          *
          * @param test runs under the queue's lock, and must neither block nor throw
          */
@@ -297,7 +306,7 @@ public final class Controller<K> implements AutoCloseable {
             return this;
         }
 
-        /** The clock for delays. Required. */
+        /** Sets the clock for delays. Required. */
         public Builder<K> time(TimeSource source) {
             this.time = source;
             return this;

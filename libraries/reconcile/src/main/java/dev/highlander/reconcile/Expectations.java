@@ -69,8 +69,8 @@ public final class Expectations<K> {
     }
 
     /**
-     * Whether all expectations of {@code key} are satisfied or expired. If not, the reconciler should wait for the next
-     * event.
+     * Returns whether all expectations of {@code key} are satisfied or expired. If not, the reconciler should wait for
+     * the next event.
      */
     public boolean met(K key) {
         if (pending.isEmpty()) {

@@ -5,7 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A request that RBAC denied, as opposed to a 403 of admission or of a quota. Prints as one line with verb, resource and remedy.
+ * A request that RBAC denied, as opposed to a 403 of admission or of a quota. Prints as one line with verb, resource
+ * and remedy.
  *
  * @param group the API group; empty for the core group
  * @param namespace empty at the cluster scope
@@ -16,7 +17,7 @@ public record MissingPermission(String user, String verb, String resource, Strin
             + "in API group \"([^\"]*)\"(?: in the namespace \"([^\"]*)\")?");
     private static final int DEEPEST_CAUSE = 16;
 
-    /** The denial that a failure or one of its causes reports. */
+    /** Returns the denial that a failure or one of its causes reports. */
     public static Optional<MissingPermission> in(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
@@ -29,7 +30,7 @@ public record MissingPermission(String user, String verb, String resource, Strin
         return Optional.empty();
     }
 
-    /** The denial that a message quotes. */
+    /** Returns the denial that a message quotes. */
     public static Optional<MissingPermission> in(String message) {
         Matcher denial = DENIAL.matcher(message);
         return denial.find()

@@ -18,17 +18,17 @@ public record NamespacedName(String namespace, String name) implements Comparabl
         }
     }
 
-    /** The name of an object in a namespace. */
+    /** Returns the name of an object in a namespace. */
     public static NamespacedName of(String namespace, String name) {
         return new NamespacedName(namespace, name);
     }
 
-    /** The name of a cluster-scoped object. */
+    /** Returns the name of a cluster-scoped object. */
     public static NamespacedName of(String name) {
         return new NamespacedName("", name);
     }
 
-    /** The name of {@code object}, which must have one. */
+    /** Returns the name of {@code object}, which must have one. */
     public static NamespacedName of(HasMetadata object) {
         return new NamespacedName(requireNonNullElse(object.getMetadata().getNamespace(), ""),
                 object.getMetadata().getName());
@@ -40,7 +40,7 @@ public record NamespacedName(String namespace, String name) implements Comparabl
         return byNamespace != 0 ? byNamespace : name.compareTo(other.name);
     }
 
-    /** {@code namespace/name}, or the name alone. */
+    /** Returns {@code namespace/name}, or only the name of a cluster-scoped object. */
     @Override
     public String toString() {
         return namespace.isEmpty() ? name : namespace + "/" + name;

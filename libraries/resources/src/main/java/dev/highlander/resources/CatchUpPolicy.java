@@ -1,9 +1,9 @@
 package dev.highlander.resources;
 
-/** Which missed scheduled times a cron job runs. */
+/** Decides which runs a cron job makes up after it has missed scheduled times. */
 public enum CatchUpPolicy {
-    /** The latest, and those of the last two minutes. */
+    /** Runs the latest missed time, and any others from the last two minutes. */
     Latest,
-    /** Every one, oldest first. */
+    /** Runs every missed time, oldest first. */
     All
 }

@@ -5,7 +5,10 @@ import dev.highlander.resources.schema.Format;
 import dev.highlander.resources.schema.Inline;
 import java.util.Optional;
 
-/** What an entry of a config file has beyond its spec: the metadata that a custom resource keeps elsewhere. */
+/**
+ * The records to which the workload entries of a config file are bound. Each adds a name and a namespace to the spec,
+ * which a custom resource has in its metadata instead.
+ */
 final class ConfigEntry {
     private ConfigEntry() {}
 

@@ -28,7 +28,7 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "Whether a successful run that has printed something is notified, as cron would mail it; false by default.") Optional<Boolean> notifyOnOutput)
         implements
             WorkloadSpec {
-    /** With the fields of version 0.7.0. */
+    /** Creates an instance with the fields of version 0.7.0. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
             Optional<String> concurrencyGroup, Optional<Duration> jitter, Optional<Duration> retryDelay,
@@ -37,7 +37,7 @@ public record CronJobSpec(@Inline PodTemplate template,
                 retryDelay, parameters, Optional.empty());
     }
 
-    /** With the fields of version 0.6.0. */
+    /** Creates an instance with the fields of version 0.6.0. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
             Optional<String> concurrencyGroup, Optional<Duration> jitter) {
@@ -45,31 +45,34 @@ public record CronJobSpec(@Inline PodTemplate template,
                 Optional.empty(), Map.of());
     }
 
-    /** Without a group or jitter. */
+    /** Creates an instance without a group or jitter. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
         this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Optional.empty(),
                 Optional.empty());
     }
 
-    /** With the default catch-up policy. */
+    /** Creates an instance with the default catch-up policy. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits) {
         this(template, schedule, timeZone, concurrencyPolicy, limits, Optional.empty());
     }
 
-    /** With the default limits. */
+    /** Creates an instance with the default limits. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy) {
         this(template, schedule, timeZone, concurrencyPolicy, RunLimits.DEFAULTS);
     }
 
-    /** The configured restart policy; {@link RestartPolicy#OnFailure} by default. */
+    /** Returns the configured restart policy; {@link RestartPolicy#OnFailure} by default. */
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.OnFailure);
     }
 
-    /** The offset that {@code jitter} gives the cron job with this key, in whole seconds. It is the same in every controller and version. */
+    /**
+     * Returns the offset that {@code jitter} gives the cron job with this key, in whole seconds. It is the same in
+     * every controller and version.
+     */
     public Duration delay(WorkloadKey key) {
         long hash = UUID.nameUUIDFromBytes((key.namespace() + "/" + key.name()).getBytes(StandardCharsets.UTF_8))
                 .getLeastSignificantBits();

@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a workload hold a lease itself, and stop before that can expire elsewhere. */
+/**
+ * The settings of a workload's guard. A guarded pod runs its program only while it holds a lease, and stops the program
+ * before that lease can expire. So another pod can take over safely, even if the first pod's node is unreachable.
+ */
 public record Guard(
         @Field(doc = "The lease duration, which determines how soon another pod takes over from a lost node.", byDefault = "15s", format = Format.DURATION) Duration leaseDuration,
         @Field(doc = "The number of standby pods that wait to take over a process or service.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
@@ -17,61 +20,61 @@ public record Guard(
         @Field(doc = "Set to true to keep the pod's images pulled on every node that could take it, by a DaemonSet. Changing this restarts no pod.") Optional<Boolean> prePull) {
     /** The maximum number of standbys. */
     public static final int MOST_STANDBYS = 8;
-    /** The shortest lease: a twentieth of it is the gate's time to kill the program. */
+    /** The shortest allowed lease duration. The guard reserves a twentieth of the lease for killing the program. */
     public static final Duration SHORTEST_LEASE = Duration.ofSeconds(3);
     /** The longest lease. */
     public static final Duration LONGEST_LEASE = Duration.ofHours(1);
-    /** The longest outage tolerance. Version 0.2.0 reads no Lease as lasting longer. */
+    /** The longest allowed outage tolerance. Version 0.2.0 treats any longer Lease as lasting this long. */
     public static final Duration LONGEST_OUTAGE_TOLERANCE = Duration.ofHours(24);
     private static final Duration USUAL_OUTAGE_TOLERANCE = Duration.ofMinutes(15);
 
-    /** What {@code guard: {}} means. */
+    /** The default settings, which {@code guard: {}} selects. */
     public static final Guard DEFAULT = new Guard(Duration.ofSeconds(15), 0);
 
-    /** Without pulling images in advance. */
+    /** Creates an instance without pulling images in advance. */
     public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
             Optional<ResourceAmounts> resources, Optional<Boolean> enabled, List<String> passive) {
         this(leaseDuration, standbys, outageTolerance, resources, enabled, passive, Optional.empty());
     }
 
-    /** Without passive containers. */
+    /** Creates an instance without passive containers. */
     public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
             Optional<ResourceAmounts> resources, Optional<Boolean> enabled) {
         this(leaseDuration, standbys, outageTolerance, resources, enabled, List.of());
     }
 
-    /** With the agent's default resources. */
+    /** Creates an instance with the agent's default resources. */
     public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance) {
         this(leaseDuration, standbys, outageTolerance, Optional.empty(), Optional.empty());
     }
 
-    /** With the default outage tolerance. */
+    /** Creates an instance with the default outage tolerance. */
     public Guard(Duration leaseDuration, int standbys) {
         this(leaseDuration, standbys, Optional.empty());
     }
 
-    /** Whether the workload opts out of the guard. */
+    /** Returns whether the workload opts out of the guard. */
     public boolean optsOut() {
         return !enabled.orElse(true);
     }
 
-    /** The outage tolerance that is set, or else the default. */
+    /** Returns the outage tolerance that is set, or else the default. */
     public Duration effectiveOutageTolerance() {
         return outageTolerance.orElseGet(() -> defaultOutageTolerance(leaseDuration));
     }
 
-    /** Fifteen minutes, or two leases if those are longer. */
+    /** Returns the default outage tolerance: fifteen minutes, or twice the lease duration if that is longer. */
     public static Duration defaultOutageTolerance(Duration lease) {
         return isValidOutageTolerance(USUAL_OUTAGE_TOLERANCE, lease) ? USUAL_OUTAGE_TOLERANCE : lease.multipliedBy(2);
     }
 
-    /** Whether a tolerance is zero, or between two leases and a day. */
+    /** Returns whether a tolerance is zero, or between two leases and a day. */
     public static boolean isValidOutageTolerance(Duration tolerance, Duration lease) {
         return tolerance.isZero() || (tolerance.compareTo(lease.multipliedBy(2)) >= 0
                 && tolerance.compareTo(LONGEST_OUTAGE_TOLERANCE) <= 0);
     }
 
-    /** Whether a lease may last so long. */
+    /** Returns whether a lease duration is within the allowed range. */
     public static boolean isValidLease(Duration duration) {
         return duration.compareTo(SHORTEST_LEASE) >= 0 && duration.compareTo(LONGEST_LEASE) <= 0;
     }

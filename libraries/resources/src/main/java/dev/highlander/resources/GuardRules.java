@@ -10,20 +10,20 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Finds what cannot be guarded. */
+/** Decides whether a workload gets a {@link Guard}, and finds the settings that would keep the guard from working. */
 public final class GuardRules {
     private GuardRules() {}
 
     /**
-     * Something that defeats the guard.
+     * A setting that keeps the guard from working.
      *
-     * @param field its path
+     * @param field the setting's field path
      * @param expected the remedy
      */
     public record Obstacle(String field, String found, String expected) {}
 
     /**
-     * What is wrong with a pod.
+     * Returns the settings of a pod that keep the guard from working.
      *
      * @deprecated every probe and hook can be guarded, so only the pod counts; use {@link #of(PodSpec)}
      */
@@ -33,7 +33,7 @@ public final class GuardRules {
         return of(pod);
     }
 
-    /** What is wrong with a pod; paths begin below its spec. */
+    /** Returns the settings of a pod that keep the guard from working. Field paths are relative to the pod's spec. */
     public static List<Obstacle> of(PodSpec pod) {
         List<Obstacle> obstacles = new ArrayList<>();
         if (Boolean.TRUE.equals(pod.getShareProcessNamespace())) {
@@ -48,17 +48,27 @@ public final class GuardRules {
     }
 
     /**
-     * A spec with the guard that is in force: none if it opts out, and {@link Guard#DEFAULT} if it says nothing, is to be guarded by default, and can be.
-     * It cannot if it names no command, as a default must not make a workload depend on its image's registry.
-     * Nor does a default apply to a host program, which a guard would turn into a container.
+     * Returns a copy of the spec with its effective guard.
+     *
+     * <p>A workload that opts out has no guard. If {@code byDefault} is true, a workload without guard settings gets
+     * {@link Guard#DEFAULT}, except in three cases:
+     *
+     * <ul>
+     * <li>One of its settings would keep the guard from working.
+     * <li>It has no command, so the guard would have to read the entry point from the image's registry.
+     * <li>It is a host program, which a guard would turn into a container.
+     * </ul>
      */
     public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault) {
         return resolve(spec, byDefault, false);
     }
 
     /**
-     * The same, where {@code singleServer} tells that the cluster is one {@code up} with a store of its own. There
-     * {@code failover} has no effect, and is removed. Elsewhere it means a guard, unless {@code Allow} excludes nothing.
+     * Like {@link #resolve(WorkloadSpec, boolean)}, but also handles a cluster with a single server. There
+     * {@code failover} has no effect, and is removed. In other clusters {@code failover} implies a guard, unless the
+     * concurrency policy {@code Allow} lets runs overlap anyway.
+     *
+     * @param singleServer whether the cluster is one {@code highlander up} with its own store
      */
     public static WorkloadSpec resolve(WorkloadSpec spec, boolean byDefault, boolean singleServer) {
         PodTemplate template = spec.template();
@@ -79,7 +89,7 @@ public final class GuardRules {
         return of(guarded).isEmpty() ? guarded : spec;
     }
 
-    /** What is wrong with a workload; nothing if it has no guard. */
+    /** Returns the settings of a workload that keep its guard from working. The list is empty if it has no guard. */
     static List<Obstacle> of(WorkloadSpec spec) {
         PodTemplate template = spec.template();
         if (template.guard().map(Guard::optsOut).orElse(!template.failsOver())) {

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a workload without an image may contain, and its defaults. A guard without {@code failover} makes it a container. */
+/**
+ * Validates host programs and supplies their defaults. A host program is a workload without an image, which runs as a
+ * plain process. If it has a guard but no {@code failover}, it runs as a container instead.
+ */
 final class HostProgramRules {
     private static final String HOST_ONLY = "only for a host program, which has no `image`; ";
     private static final String NO_MOUNTS = "a host program has no mounts of its own; use the machine's paths or `envFile`, or set `image` to run a container";

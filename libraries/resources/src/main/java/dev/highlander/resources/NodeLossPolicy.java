@@ -16,7 +16,7 @@ public enum NodeLossPolicy {
         this.text = text;
     }
 
-    /** As it is written in documents. */
+    /** Returns the value as it is written in YAML. */
     @Override
     public String toString() {
         return text;

@@ -4,7 +4,9 @@ import dev.highlander.resources.document.Location;
 
 /** Where a workload is declared. */
 public sealed interface Origin {
-    /** For messages: {@code config.yaml:12:5} or {@code WorkloadProcess default/heartbeat}. */
+    /**
+     * Describes the origin for messages, such as {@code config.yaml:12:5} or {@code WorkloadProcess default/heartbeat}.
+     */
     String describe();
 
     /** An entry of a config file. */

@@ -4,7 +4,7 @@ import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import java.util.Optional;
 
-/** A volume of its own for each replica of a persistent set. */
+/** A volume template of a persistent set. Each replica gets its own volume from it. */
 public record PersistentVolume(
         @Field(doc = "The volume's name.", presence = Field.Presence.REQUIRED, format = Format.NAME) String name,
         @Field(doc = "The mount path in the container.", presence = Field.Presence.REQUIRED, format = Format.ABSOLUTE_PATH) String mountPath,

@@ -56,7 +56,7 @@ public record PodTemplate(
         @Field(doc = "Lets a host program run on any live server of a shared store, and never on two at once. It is stopped when it cannot prove that it is the only copy.") Optional<Boolean> failover,
         @Field(doc = "The server of a host program. With `failover` it runs elsewhere while that server is away; otherwise it waits.", format = Format.SUBDOMAIN) Optional<String> server) {
 
-    /** Without {@code failover} and {@code server}. */
+    /** Creates an instance without {@code failover} and {@code server}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
             Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
             List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
@@ -72,7 +72,7 @@ public record PodTemplate(
                 user, envFile, workingDir, Optional.empty(), Optional.empty());
     }
 
-    /** Without {@code user}, {@code envFile} and {@code workingDir}. */
+    /** Creates an instance without {@code user}, {@code envFile} and {@code workingDir}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
             Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
             List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
@@ -86,7 +86,7 @@ public record PodTemplate(
                 serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, guard, restartOnChange,
                 Optional.empty(), Optional.empty(), Optional.empty());
     }
-    /** Without {@code restartOnChange}. */
+    /** Creates an instance without {@code restartOnChange}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
             Map<String, String> env, List<EnvSource> envFrom,
             ResourceAmounts resources, List<String> configMaps, List<String> secrets, Map<String, String> labels,
@@ -104,7 +104,7 @@ public record PodTemplate(
                 suspend, template, guard, Optional.empty());
     }
 
-    /** Short fields only. */
+    /** Creates an instance without a Kubernetes pod {@code template}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
             Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
             List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
@@ -118,7 +118,7 @@ public record PodTemplate(
                 Optional.empty());
     }
 
-    /** The main container of {@code template}: the one named {@code main}, else the first. */
+    /** Returns the main container of {@code template}: the one named {@code main}, else the first. */
     public Optional<Container> mainContainer() {
         List<Container> containers = template.map(PodTemplateSpec::getSpec).map(PodSpec::getContainers)
                 .orElse(List.of());
@@ -126,35 +126,38 @@ public record PodTemplate(
                 .or(() -> containers.stream().findFirst());
     }
 
-    /** Whether the main container has no image, neither in the short field nor in {@code template}. */
+    /**
+     * Returns whether the workload is a host program, which means that neither {@code image} nor the main container of
+     * {@code template} names an image.
+     */
     public boolean isHostProgram() {
         return image.isEmpty() && mainContainer().map(Container::getImage).isEmpty();
     }
 
-    /** Whether it has {@code failover: true}, which only a host program can. */
+    /** Returns whether it has {@code failover: true}, which only a host program can. */
     public boolean failsOver() {
         return failover.orElse(false);
     }
 
-    /** Whether it is a host program that no {@code guard} turns into a container. */
+    /** Returns whether it is a host program that no {@code guard} turns into a container. */
     public boolean isPlainProcess() {
         return isHostProgram() && (failsOver() || guard.map(Guard::optsOut).orElse(true));
     }
 
-    /** Whether it says what to run, rather than leaving that to its image. */
+    /** Returns whether it says what to run, rather than leaving that to its image. */
     boolean hasCommand() {
         return script.isPresent() || !command.isEmpty()
                 || mainContainer().filter(main -> !main.getCommand().isEmpty()).isPresent();
     }
 
-    /** The restart policy of the short field, else that of {@code template}. */
+    /** Returns {@code restartPolicy} if it is set, and otherwise the restart policy in {@code template}. */
     public Optional<RestartPolicy> effectiveRestartPolicy() {
         return restartPolicy.or(() -> template.map(PodTemplateSpec::getSpec).map(PodSpec::getRestartPolicy)
                 .flatMap(name -> Stream.of(RestartPolicy.values()).filter(policy -> policy.name().equals(name))
                         .findFirst()));
     }
 
-    /** The first port of the short field, else that of the main container of {@code template}. */
+    /** Returns the first of {@code ports}, or else the first port of the main container in {@code template}. */
     public Optional<Integer> firstPort() {
         return ports.stream().findFirst().map(Port::containerPort)
                 .or(() -> mainContainer().flatMap(main -> main.getPorts().stream().findFirst())
@@ -162,7 +165,7 @@ public record PodTemplate(
     }
 
     /**
-     * A copy with another {@code suspend} value and additional annotations.
+     * Returns a copy with another {@code suspend} value and additional annotations.
      *
      * @param more annotations that override existing ones
      */
@@ -175,7 +178,7 @@ public record PodTemplate(
                 user, envFile, workingDir, failover, server);
     }
 
-    /** The same as a program without {@code failover}, and so without its preferred server and its guard. */
+    /** Returns a copy without {@code failover}, and therefore without a preferred server and a guard. */
     PodTemplate withoutFailover() {
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
@@ -183,7 +186,7 @@ public record PodTemplate(
                 restartOnChange, user, envFile, workingDir);
     }
 
-    /** The same with another guard, or none. */
+    /** Returns a copy with another guard, or none. */
     public PodTemplate withGuard(Optional<Guard> other) {
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,

@@ -17,14 +17,14 @@ public record ProcessSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** Without {@code startAtBoot}. */
+    /** Creates an instance without {@code startAtBoot}. */
     public ProcessSpec(PodTemplate template, int maxRestarts, NodeLossPolicy nodeLossPolicy) {
         this(template, maxRestarts, nodeLossPolicy, Optional.empty());
     }
 
     /**
-     * The configured restart policy. The default is {@link RestartPolicy#Never}, since the controller replaces a failed
-     * pod.
+     * Returns the configured restart policy. The default is {@link RestartPolicy#Never}, since the controller replaces
+     * a failed pod.
      */
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.Never);

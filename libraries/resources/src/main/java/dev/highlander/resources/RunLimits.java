@@ -11,7 +11,7 @@ public record RunLimits(
         @Field(doc = "How many successful Jobs are kept; 3 by default.", min = 0) Optional<Integer> successfulJobsHistoryLimit,
         @Field(doc = "How many failed Jobs are kept; 1 by default.", min = 0) Optional<Integer> failedJobsHistoryLimit) {
 
-    /** Everything left out. */
+    /** The limits of a cron job that sets none of these fields. */
     public static final RunLimits DEFAULTS = new RunLimits(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), Optional.empty());
 }

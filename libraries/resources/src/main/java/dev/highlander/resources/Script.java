@@ -22,17 +22,20 @@ public record Script(
     /** The status is tested in a command of its own, because {@code ||} after the group would turn {@code set -e} off inside it. */
     private static final String STRICT_ENTRY = "{ :; %s\n}; hl_status=$?; [ $hl_status -eq 0 ] || exit $hl_status\n";
 
-    /** Without {@code strict}. */
+    /** Creates an instance without {@code strict}. */
     public Script(List<String> commands, String shell) {
         this(commands, shell, Optional.empty());
     }
 
-    /** The container's command. */
+    /** Returns the container's command. */
     public List<String> command() {
         return List.of(shell);
     }
 
-    /** The container's arguments: the whole script as one, with {@code set -e} so that it ends at the first failure. */
+    /**
+     * Returns the container's arguments: the whole script as one, with {@code set -e} so that it ends at the first
+     * failure.
+     */
     public List<String> args() {
         String text = String.join("\n", commands) + "\n";
         if (strict.orElse(false)) {

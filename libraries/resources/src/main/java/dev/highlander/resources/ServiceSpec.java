@@ -21,7 +21,7 @@ public record ServiceSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** The configured update strategy. The default never runs two pods of a single-replica service at once. */
+    /** Returns the configured update strategy. The default never runs two pods of a single-replica service at once. */
     public UpdateStrategy strategy() {
         return updateStrategy.orElse(replicas <= 1 ? UpdateStrategy.Recreate : UpdateStrategy.RollingUpdate);
     }

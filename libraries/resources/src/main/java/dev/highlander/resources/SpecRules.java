@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** The rules that bind several fields of a spec together, which no single field can state. */
+/** Validates the rules of a workload's spec that involve more than one field. */
 final class SpecRules {
     /** Labels by which the controller finds its objects: a workload cannot set them. */
     private static final Set<String> OUR_LABELS = Set.of("app", "managed-by", "controller-id", "cluster-name");
@@ -279,7 +279,7 @@ final class SpecRules {
         }
     }
 
-    /** By position the volumes of ConfigMaps and Secrets are called so. */
+    /** Rejects volume names that are reserved for ConfigMaps and Secrets, such as {@code config-0}. */
     private void checkVolumes(List<PersistentVolume> volumes) {
         for (int i = 0; i < volumes.size(); i++) {
             String name = volumes.get(i).name();

@@ -18,7 +18,7 @@ public record Workload(WorkloadKey key, Origin origin, Optional<WorkloadSpec> sp
         }
     }
 
-    /** A workload with a spec of its own. */
+    /** Returns a workload with a spec of its own. */
     public static Workload of(WorkloadKey key, Origin origin, WorkloadSpec spec) {
         return new Workload(key, origin, Optional.of(spec), Optional.empty());
     }

@@ -12,7 +12,7 @@ public record WorkloadKey(WorkloadKind kind, String namespace, String name) impl
         return ORDER.compare(this, other);
     }
 
-    /** {@code process default/heartbeat}. */
+    /** Returns the key in the form {@code process default/heartbeat}. */
     @Override
     public String toString() {
         return kind + " " + namespace + "/" + name;

@@ -37,47 +37,47 @@ public enum WorkloadKind {
         this.longestName = longestName;
     }
 
-    /** {@code kind} of its custom resource. */
+    /** Returns the {@code kind} of the custom resource, such as {@code WorkloadProcess}. */
     public String resourceKind() {
         return resourceKind;
     }
 
-    /** Name of its custom resource in URLs. */
+    /** Returns the custom resource's plural name, as used in API paths. */
     public String plural() {
         return plural;
     }
 
-    /** Short name for {@code kubectl}. */
+    /** Returns the short name for {@code kubectl}. */
     public String shortName() {
         return shortName;
     }
 
-    /** Name of its list under {@code workloads} in a config file. */
+    /** Returns the name of this kind's list under {@code workloads} in a config file. */
     public String configList() {
         return configList;
     }
 
-    /** Its name in the status API and in metrics. */
+    /** Returns its name in the status API and in metrics. */
     public String type() {
         return type;
     }
 
-    /** Its group in {@code /api/workloads}. */
+    /** Returns its group in {@code /api/workloads}. */
     public String apiGroup() {
         return apiGroup;
     }
 
-    /** The name format that is valid for all objects created for this kind. */
+    /** Returns the name format that is valid for all objects created for this kind. */
     public Format nameFormat() {
         return nameFormat;
     }
 
-    /** The greatest length of such a name. */
+    /** Returns the greatest length of such a name. */
     public int longestName() {
         return longestName;
     }
 
-    /** Whether a name is valid for all objects created for this kind. */
+    /** Returns whether a name is valid for all objects created for this kind. */
     public boolean acceptsName(String name) {
         return nameFormat.accepts(name) && name.length() <= longestName;
     }
@@ -88,12 +88,12 @@ public enum WorkloadKind {
         return longestName == 63 ? expected : expected + ", and at most " + longestName + " characters for this kind";
     }
 
-    /** The kind whose custom resource is of the given {@code kind}. */
+    /** Returns the kind whose custom resource is of the given {@code kind}. */
     public static Optional<WorkloadKind> ofResourceKind(String resourceKind) {
         return Arrays.stream(values()).filter(kind -> kind.resourceKind.equals(resourceKind)).findFirst();
     }
 
-    /** {@link #type()}: the word in logs, labels and metrics. */
+    /** Returns {@link #type()}, the name that logs, labels and metrics use. */
     @Override
     public String toString() {
         return type;

@@ -2,10 +2,10 @@ package dev.highlander.resources;
 
 /** A workload's desired state, with one implementation for each kind. */
 public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSpec, PersistentSpec {
-    /** What all kinds have in common. */
+    /** Returns the fields that all kinds of workload share. */
     PodTemplate template();
 
-    /** Which kind this is the spec of. */
+    /** Returns the kind of workload that this spec describes. */
     default WorkloadKind kind() {
         return switch (this) {
             case ProcessSpec ignored -> WorkloadKind.PROCESS;
@@ -15,7 +15,7 @@ public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSp
         };
     }
 
-    /** The same with another template. */
+    /** Returns a copy with another template. */
     default WorkloadSpec with(PodTemplate other) {
         return switch (this) {
             case ProcessSpec it -> new ProcessSpec(other, it.maxRestarts(), it.nodeLossPolicy(), it.startAtBoot());
@@ -27,7 +27,7 @@ public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSp
         };
     }
 
-    /** The type of record that holds the spec of a kind. */
+    /** Returns the type of record that holds the spec of a kind. */
     static Class<? extends Record> type(WorkloadKind kind) {
         return switch (kind) {
             case PROCESS -> ProcessSpec.class;

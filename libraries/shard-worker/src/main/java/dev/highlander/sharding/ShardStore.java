@@ -21,7 +21,7 @@ public interface ShardStore {
     /** Returns the config's current term, which each manager increments when it takes over. */
     long term();
 
-    /** All shards of the config. */
+    /** Returns all shards of the config. */
     List<ShardInstance> list();
 
     /** Returns the named shard, or null. */
@@ -45,7 +45,7 @@ public interface ShardStore {
         return Long.parseLong(shard.getMetadata().getResourceVersion());
     }
 
-    /** Whether the failed write may have taken effect anyway, or may still do so. */
+    /** Returns whether the failed write may have taken effect anyway, or may still do so. */
     static boolean isUncertain(KubernetesClientException failure) {
         return failure.getCode() < 400 || failure.getCode() >= 500;
     }

@@ -30,17 +30,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * ShedLock's locks as leases, with ShedLock's rules, timed by the store's clock, and each with an {@linkplain #epoch epoch} for fencing.
+ * A ShedLock provider that keeps its locks in a Highlander lease store. The locks follow ShedLock's rules, but expire
+ * by the store's clock, and each has a fencing token ({@link #epoch}).
+ *
+ * <pre>{@code
+ * LockProvider provider = new HighlanderLockProvider(highlander.store());
+ * }</pre>
  *
  * <ol>
  * <li>Locking acquires the lease {@code shedlock/<name>} for {@code lockAtMostFor}.
- * <li>Extending renews it. A lock is never shortened.
- * <li>Unlocking releases it, and keeps it from everybody for what remains of {@code lockAtLeastFor}.
- * <li>A grant whose epoch this provider has seen before shows that the store has lost data. The provider then raises the epoch, and keeps
- * the lock from everybody until its last known holder's time is over.
+ * <li>Extending a lock renews the lease. A lock is never shortened.
+ * <li>Unlocking releases the lease, but nobody can take it until {@code lockAtLeastFor} has passed.
+ * <li>If the store grants an epoch that this provider has seen before, it has lost data. The provider then raises the
+ *     epoch, and blocks the lock until its last known holder's time has run out.
  * </ol>
  *
- * <p>Thread-safe. The store stays the caller's and is not closed.
+ * <p>Thread-safe. The caller closes the store.
  */
 public final class HighlanderLockProvider implements ExtensibleLockProvider {
     private static final Logger log = LoggerFactory.getLogger(HighlanderLockProvider.class);
@@ -61,13 +66,13 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
     /** By thread, so that a run that has outlived its lock never sees the epoch of the next. */
     private record Taken(Thread thread, String name) {}
 
-    /** A provider whose locks show {@code pid@host} as their holder. */
+    /** Creates a provider whose locks show {@code pid@host} as their holder. */
     public HighlanderLockProvider(LeaseStore store) {
         this(store, ManagementFactory.getRuntimeMXBean().getName());
     }
 
     /**
-     * A provider with a name of its own.
+     * Creates a provider with a name of its own.
      *
      * @param holder shown in the store; without white space or {@code #}
      */
@@ -135,7 +140,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * The fencing token of a lock that the calling thread has taken: higher than that of everybody who had the lock before.
+     * Returns the fencing token of a lock that the calling thread has taken: higher than that of everybody who had the
+     * lock before.
      *
      * @param name as in {@code @SchedulerLock}
      * @throws IllegalStateException if this thread has not taken the lock, or it has been unlocked

@@ -5,9 +5,9 @@ import dev.highlander.ownership.LeaseName;
 import java.time.Instant;
 
 /**
- * What a provider last learned about a lock, by which it tells that the store has lost data.
+ * The last known state of a lock, which a provider uses to detect that the store has lost data.
  *
- * @param epoch the highest that it has seen
+ * @param epoch the highest epoch that the provider has seen
  * @param lockedUntil how long the holder of that epoch may rely on the lock, by ShedLock's clock
  */
 record KnownLock(LeaseName lease, Epoch epoch, Instant lockedUntil) {

@@ -1,4 +1,4 @@
-/** For applications that use ShedLock: {@link dev.highlander.shedlock.HighlanderLockProvider}. */
+/** The ShedLock integration. See {@link dev.highlander.shedlock.HighlanderLockProvider}. */
 @NullMarked
 @Supported
 package dev.highlander.shedlock;

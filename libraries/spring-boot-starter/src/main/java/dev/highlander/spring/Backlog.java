@@ -7,20 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the times of an at-least-once job that still need a run. */
+/** Finds the scheduled times that an at-least-once job has missed or abandoned, and must still run. */
 record Backlog(LeaseManager leases, JobRecords records, int limit) {
     private static final int FINGERPRINT_BITS = 20;
     private static final long FINGERPRINT_MASK = (1L << FINGERPRINT_BITS) - 1;
 
     /**
-     * What is open.
+     * The scheduled times that still need a run.
      *
      * @param times oldest first: an abandoned run's, then those that no replica has started
      * @param truncated whether older times were left out because of the limit
      */
     record Due(List<Instant> times, boolean truncated) {}
 
-    /** The open times up to and including {@code until}. */
+    /** Returns the scheduled times that still need a run, up to and including {@code until}. */
     Due of(Job job, Instant until) throws InterruptedException {
         Optional<LastRun> last = leases.lastRun(records.names().job(job.name()));
         List<Instant> times = new ArrayList<>();

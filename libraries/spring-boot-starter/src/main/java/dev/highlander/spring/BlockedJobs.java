@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The jobs whose latest try on this replica could not start, or has to be repeated before any later time can run. Thread-safe. */
+/**
+ * Remembers which jobs are blocked on this replica, for the health check. A job is blocked if its latest run could not
+ * start, or must be repeated before later runs can start. Thread-safe.
+ */
 final class BlockedJobs {
     /** An older failure says little: another replica may have run the job since, and a daily job has had no new try. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);

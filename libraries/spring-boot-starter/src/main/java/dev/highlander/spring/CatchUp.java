@@ -18,7 +18,10 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
-/** Looks at start-up, and then periodically, for runs that at-least-once jobs owe, and makes them up on one thread for each job. */
+/**
+ * Runs the missed and abandoned runs of at-least-once jobs. It looks for them at startup and then periodically, and
+ * uses one thread for each job.
+ */
 final class CatchUp implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 

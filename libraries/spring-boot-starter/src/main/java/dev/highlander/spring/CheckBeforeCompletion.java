@@ -2,7 +2,10 @@ package dev.highlander.spring;
 
 import jakarta.transaction.Synchronization;
 
-/** Rolls a transaction of JTA or Hibernate back if the check throws. */
+/**
+ * A JTA or Hibernate synchronization that runs a check just before the commit. If the check throws an exception, the
+ * transaction rolls back.
+ */
 record CheckBeforeCompletion(Runnable check) implements Synchronization {
     @Override
     public void beforeCompletion() {

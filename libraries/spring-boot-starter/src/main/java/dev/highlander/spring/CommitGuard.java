@@ -39,8 +39,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Rolls back each transaction that a {@link RunOnce} run tries to commit after losing its lease. It adds itself to every transaction
- * manager bean. If the lease is in the transaction's database, the check is part of the transaction, so no pause can come between the two.
+ * Rolls back each transaction that a {@link RunOnce} run tries to commit after losing its lease. It adds itself to
+ * every transaction manager bean. If the lease is in the transaction's database, the check is part of the transaction,
+ * so no pause can come between the two.
  */
 final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(CommitGuard.class);
@@ -141,7 +142,10 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
             return JTA && JtaCommits.manages(manager);
         }
 
-        /** As JPA's does. The statements of others have been sent by Spring's synchronizations. */
+        /**
+         * Whether the manager still sends statements during the commit, as JPA's does. Others have sent theirs in
+         * Spring's synchronizations.
+         */
         private boolean flushesInCommit() {
             return manager instanceof ResourceTransactionManager && !(JDBC && Jdbc.isPlain(manager));
         }

@@ -7,7 +7,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The endpoint {@code highlander}, if the application has Actuator, which decides whether it is exposed. */
+/**
+ * Registers the Actuator endpoint {@code highlander} if Actuator is on the class path. Actuator's own settings decide
+ * whether the endpoint is exposed.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(Endpoint.class)
 final class EndpointConfiguration {

@@ -6,8 +6,10 @@ import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Puts a check into Hibernate's commit. Flushing first would not do: version increments and audit rows are written after the flush, and only
- * synchronizations come later. Loaded only with Hibernate and spring-orm.
+ * Runs the lease check of {@link CommitGuard} at the end of a Hibernate commit.
+ *
+ * <p>Checking after a flush would be too early, because Hibernate writes version increments and audit rows later. So
+ * the check is registered as a synchronization. This class is loaded only if Hibernate and spring-orm are present.
  */
 final class HibernateCommits {
     private HibernateCommits() {}

@@ -23,8 +23,9 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /**
- * Provides the beans {@link LeaseStore}, {@link LeaseManager}, {@link TimeSource} and {@link Leadership}, and makes {@link RunOnce} work. An
- * application may replace the first three with its own, and add a {@link Fence} bean, which is raised before each owner acts.
+ * Provides the beans {@link LeaseStore}, {@link LeaseManager}, {@link TimeSource} and {@link Leadership}, and makes
+ * {@link RunOnce} work. An application may replace the first three with its own, and add a {@link Fence} bean, which is
+ * raised before each owner acts.
  */
 @AutoConfiguration
 @EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class, StartupProperties.class,
@@ -44,7 +45,10 @@ public final class HighlanderAutoConfiguration {
         return LeaseNames.of(properties.group(), environment);
     }
 
-    /** After the application's migrations: Flyway refuses to start on a schema that already has our tables. */
+    /**
+     * Opens the store after the application's migrations have run, because Flyway refuses to start on a schema that
+     * already has our tables.
+     */
     @Bean
     @ConditionalOnMissingBean
     @DependsOnDatabaseInitialization

@@ -20,7 +20,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record HighlanderProperties(@Nullable Store store, @Nullable String group, @Nullable String holder,
         @DefaultValue("15s") Duration ttl, @DefaultValue Election leadership, @DefaultValue Postgres postgres,
         @DefaultValue Redis redis) {
-    /** The kinds of store that need no bean. */
+    /** The stores that the starter can open by itself. For any other, define a {@code LeaseStore} bean. */
     public enum Store {
         /** The application's {@code DataSource} for PostgreSQL. */
         POSTGRES,

@@ -8,7 +8,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import redis.clients.jedis.JedisClientConfig;
 
-/** Copies the credentials provider that a customizer has given to the application's Jedis client. Loaded only with Jedis. */
+/**
+ * Copies the credentials provider that a customizer has given to the application's Jedis client. Loaded only with
+ * Jedis.
+ */
 final class JedisSettings {
     private JedisSettings() {}
 

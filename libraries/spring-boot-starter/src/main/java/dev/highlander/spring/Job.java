@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
-/** A {@link RunOnce} method's name and times. Spring does not tell a method which time it is called for, so this works it out. Thread-safe. */
+/**
+ * The name and schedule of a {@link RunOnce} method. Spring does not tell a method which scheduled time it is called
+ * for, so this class derives that time from the schedule. Thread-safe.
+ */
 final class Job {
     private static final Duration EARLIEST = Duration.ofMinutes(1);
 

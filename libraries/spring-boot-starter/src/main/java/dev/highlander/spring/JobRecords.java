@@ -13,7 +13,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Numbers that all replicas share about a job. Each is the epoch of the lease {@code <job's lease>/<record>}, so it starts at 0 and only grows. */
+/**
+ * Stores numbers about a job that all replicas share, such as the time at which its latest run ended. Each number is
+ * kept as the epoch of the lease {@code <job's lease>/<record>}, so it starts at 0 and only grows.
+ */
 record JobRecords(LeaseStore store, LeaseNames names, Duration timeout) {
     private static final Logger log = LoggerFactory.getLogger(JobRecords.class);
 

@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
-/** Lets a call of a {@link RunOnce} method through for each scheduled time that this replica is the first for. */
+/**
+ * Handles a call of a {@link RunOnce} method. It runs the method if this replica is the first to claim the scheduled
+ * time, and otherwise skips it.
+ */
 final class JobRunner {
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
     private static final Duration DIRECT_CALL_RETRY = Duration.ofMillis(20);
@@ -94,7 +97,7 @@ final class JobRunner {
         }
     }
 
-    /** Makes up what an at-least-once job owes, if anything. */
+    /** Runs the missed and abandoned times of an at-least-once job, if there are any. */
     void catchUp(Job job, ProxyCall call) throws InterruptedException, ReflectiveOperationException {
         // The backlog is read for a disabled job too, which records that as a change of its schedule.
         if (backlog.of(job, clock.instant()).times().isEmpty() || job.isDisabled()) {

@@ -32,7 +32,10 @@ import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.StringUtils;
 import org.springframework.util.StringValueResolver;
 
-/** Reads the {@link RunOnce} methods of each bean, and stops the application's start if one could not be guarded. Thread-safe. */
+/**
+ * Finds the {@link RunOnce} methods of all beans. If the annotation cannot work on a method, for example because the
+ * method is private, the application fails to start. Thread-safe.
+ */
 final class Jobs implements BeanPostProcessor {
     private static final Logger log = LoggerFactory.getLogger(Jobs.class);
 

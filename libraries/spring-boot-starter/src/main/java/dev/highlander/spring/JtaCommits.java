@@ -9,7 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.jta.JtaTransactionManager;
 
-/** Puts a check into a JTA transaction's commit, in which synchronizations flush. Loaded only with the JTA API. */
+/**
+ * Runs the lease check of {@link CommitGuard} during a JTA commit, because other synchronizations still flush writes at
+ * that point. This class is loaded only if the JTA API is present.
+ */
 final class JtaCommits {
     private static final Logger log = LoggerFactory.getLogger(JtaCommits.class);
 

@@ -15,8 +15,17 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Elects one leader among the application's replicas while the context runs, and publishes {@link LeadershipAcquiredEvent} and
- * {@link LeadershipLostEvent}. Independent of {@link RunOnce}, which runs on any replica. Thread-safe.
+ * Elects one leader among the application's replicas while the context runs, and publishes
+ * {@link LeadershipAcquiredEvent} and {@link LeadershipLostEvent}. Independent of {@link RunOnce}, which runs on any
+ * replica. Thread-safe.
+ *
+ * <p>Inject the bean to find out whether this replica leads:
+ *
+ * <pre>{@code
+ * if (leadership.isLeader()) {
+ *     refreshSharedCache();
+ * }
+ * }</pre>
  */
 public final class Leadership implements SmartLifecycle {
     private static final Logger log = LoggerFactory.getLogger(Leadership.class);
@@ -32,19 +41,19 @@ public final class Leadership implements SmartLifecycle {
         this.events = events;
     }
 
-    /** Whether this replica is the leader at this instant. */
+    /** Returns whether this replica is the leader at this instant. */
     public boolean isLeader() {
         return ownership().isPresent();
     }
 
-    /** The leader's lease with its epoch; empty on the other replicas. */
+    /** Returns the leader's lease with its epoch; empty on the other replicas. */
     public Optional<Ownership> ownership() {
         return leases.ownership(lease);
     }
 
     /**
-     * Gives the leadership up, if this replica has it. The replica stays a candidate but lets the others go first, so it leads again only
-     * if it is alone.
+     * Gives the leadership up, if this replica has it. The replica stays a candidate but lets the others go first, so
+     * it leads again only if it is alone.
      *
      * @return completes when the lease is released; do not wait for it in a listener
      */

@@ -3,8 +3,9 @@ package dev.highlander.spring;
 import dev.highlander.ownership.Ownership;
 
 /**
- * This replica has become the leader. Listeners should start their work elsewhere and return: the loss is published only after they have.
+ * Published when this replica becomes the leader. A listener should start its work on another thread and return,
+ * because {@link LeadershipLostEvent} is not published until it has returned.
  *
- * @param ownership has the epoch that the leader's effects carry
+ * @param ownership the leader's lease; send its epoch with each write
  */
 public record LeadershipAcquiredEvent(Ownership ownership) {}

@@ -4,8 +4,8 @@ import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 
 /**
- * This replica is no longer the leader. Listeners should return when their work has stopped: in a planned hand-over, the lease is released
- * after that.
+ * Published when this replica stops being the leader. Listeners should return when their work has stopped: in a planned
+ * hand-over, the lease is released after that.
  *
  * @param ownership the one that was acquired
  * @param reason why it ended

@@ -4,7 +4,10 @@ import dev.highlander.ownership.LeaseName;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
 
-/** The names of an application's leases. The group keeps applications that share a store apart. */
+/**
+ * Builds the names of an application's leases. Each name starts with the application's group, so that several
+ * applications can share a store.
+ */
 record LeaseNames(String group) {
     static LeaseNames of(@Nullable String configured, Environment environment) {
         String group = configured != null ? configured : environment.getProperty("spring.application.name", "");

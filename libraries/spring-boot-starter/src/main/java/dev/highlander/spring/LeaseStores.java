@@ -18,7 +18,10 @@ import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Opens the store that the application's own settings lead to, or stops the start. It never guesses. */
+/**
+ * Opens the lease store that {@code highlander.store} names, or else the one that matches the application's data source
+ * or Redis connection. If the choice is ambiguous or the store does not work, the application fails to start.
+ */
 final class LeaseStores {
     private static final String REDIS_FACTORY = "org.springframework.data.redis.connection.RedisConnectionFactory";
 

@@ -6,7 +6,10 @@ import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 
-/** Copies how the application's Lettuce client connects: its TLS settings, its address resolution and its credentials providers. */
+/**
+ * Copies how the application's Lettuce client connects: its TLS settings, its address resolution and its credentials
+ * providers.
+ */
 final class LettuceSettings {
     private LettuceSettings() {}
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.beans.factory.ObjectProvider;
 
-/** The Micrometer meters. */
+/** Publishes Micrometer metrics about the leadership and the runs of {@link RunOnce} methods. */
 final class Metrics implements MeterBinder, RunListener {
     private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
     private final ObjectProvider<Leadership> leadership;

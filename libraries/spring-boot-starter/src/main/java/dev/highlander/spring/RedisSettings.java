@@ -27,8 +27,8 @@ import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
- * Copies the application's Redis settings. They are read from the connection factory, which is the same in Boot 3 and 4 and has them
- * however they were given: as properties, a URL or a service connection.
+ * Copies the application's Redis settings. They are read from the connection factory, which is the same in Boot 3 and 4
+ * and has them however they were given: as properties, a URL or a service connection.
  */
 final class RedisSettings {
     private static final int ROLE_TIMEOUT_SECONDS = 10;

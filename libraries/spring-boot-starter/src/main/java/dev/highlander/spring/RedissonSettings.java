@@ -26,8 +26,9 @@ import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Mono;
 
 /**
- * Copies the settings of the application's Redisson client, whether they came from {@code spring.data.redis}, a YAML file or code. They are
- * read by name, because Redisson 3 keeps the login and TLS with the servers' settings, and Redisson 4 also at the top level.
+ * Copies the settings of the application's Redisson client, whether they came from {@code spring.data.redis}, a YAML
+ * file or code. They are read by name, because Redisson 3 keeps the login and TLS with the servers' settings, and
+ * Redisson 4 also at the top level.
  *
  * @param config Redisson's {@code Config}
  * @param topology its part for a single server, sentinels, a cluster, or a primary with replicas

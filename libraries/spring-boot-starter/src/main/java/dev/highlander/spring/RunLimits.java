@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a {@link RunOnce} method's runs; see there.
+ * The limits that a {@link RunOnce} annotation sets for each run of its method.
  *
  * @param timeout null if there is none
  * @param warnAfter null for the default

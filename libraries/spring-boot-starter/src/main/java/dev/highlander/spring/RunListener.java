@@ -2,7 +2,7 @@ package dev.highlander.spring;
 
 import java.time.Duration;
 
-/** Told how each call of a {@link RunOnce} method ended. */
+/** Receives the outcome of each call of a {@link RunOnce} method. */
 interface RunListener {
     /**
      * The method was run.

@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Puts a proxy before {@link RunOnce} methods. These beans are made before all others, so they look the store up only when called. */
+/**
+ * Registers the AOP proxy that intercepts {@link RunOnce} methods. Spring creates these beans before all others, so
+ * they look up the store lazily.
+ */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 @Import(RunOnceConfiguration.Proxies.class)

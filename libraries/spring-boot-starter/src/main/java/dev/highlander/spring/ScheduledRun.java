@@ -17,7 +17,7 @@ public record ScheduledRun(String name, Instant scheduledTime, Ownership ownersh
     private static final ThreadLocal<ScheduledRun> CURRENT = new ThreadLocal<>();
 
     /**
-     * The run on this thread.
+     * Returns the run on this thread.
      *
      * @throws IllegalStateException if the thread is not in a {@link RunOnce} method
      */
@@ -31,7 +31,7 @@ public record ScheduledRun(String name, Instant scheduledTime, Ownership ownersh
         return run;
     }
 
-    /** The fencing token: higher than that of every earlier run of this job. */
+    /** Returns the fencing token: higher than that of every earlier run of this job. */
     public Epoch epoch() {
         return ownership.epoch();
     }

@@ -17,9 +17,10 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 /**
  * Keeps the leases open until the application's schedulers have shut down.
  *
- * <p>A scheduler that waits for its tasks does so when its bean is destroyed. Spring destroys beans in the reverse order of their creation,
- * which would close the auto-configured store first and so end the runs. A bean that depends on another is destroyed before it, so each
- * scheduler is declared to depend on the leases. That is done when the context closes, to include lazy beans.
+ * <p>A scheduler that waits for its tasks does so when its bean is destroyed. Spring destroys beans in the reverse
+ * order of their creation, which would close the auto-configured store first and so end the runs. A bean that depends
+ * on another is destroyed before it, so each scheduler is declared to depend on the leases. That is done when the
+ * context closes, to include lazy beans.
  */
 record ShutdownOrder(ConfigurableListableBeanFactory beans) implements ApplicationListener<ContextClosedEvent> {
     @Override

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The health check, apart from Boot's health API, whose package differs between 3 and 4. A replica that does not lead is healthy. */
+/**
+ * Checks the health of the store and the jobs. A replica does not need to be the leader to be healthy. The class does
+ * not use Spring Boot's health API, whose package differs between Boot 3 and 4.
+ */
 record StoreCheck(LeaseStore store, LeaseNames names, Duration ttl, Jobs jobs, RunWatch runs, BlockedJobs blocked,
         @Nullable Leadership leadership) {
     private static final int TIMEOUT_SECONDS = 3;

@@ -1,4 +1,7 @@
-/** For Spring Boot applications: {@link dev.highlander.spring.RunOnce} on scheduled methods, and {@link dev.highlander.spring.Leadership}. */
+/**
+ * The Spring Boot starter. Add {@link dev.highlander.spring.RunOnce} to a scheduled method to run it on one replica at
+ * a time, or inject {@link dev.highlander.spring.Leadership} for leader election.
+ */
 @NullMarked
 @Supported
 package dev.highlander.spring;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The distinguished encoding of ASN.1 (X.690), as far as keys and certificates need it. */
+/** Encodes and decodes the subset of ASN.1 DER (X.690) that keys and certificates need. */
 public final class Der {
     /** The tag of a SEQUENCE. */
     public static final int SEQUENCE = 0x30;

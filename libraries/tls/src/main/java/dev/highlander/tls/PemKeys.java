@@ -25,8 +25,8 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads private keys in PEM: PKCS#8 (RFC 5958), plain or encrypted, PKCS#1 (RFC 8017) and SEC1 (RFC 5915). The JDK reads only PKCS#8, so the
- * other two are wrapped in it. No error message contains any part of a key.
+ * Reads private keys in PEM: PKCS#8 (RFC 5958), plain or encrypted, PKCS#1 (RFC 8017) and SEC1 (RFC 5915). The JDK
+ * reads only PKCS#8, so the other two are wrapped in it. No error message contains any part of a key.
  */
 public final class PemKeys {
     private static final Pattern BLOCK = Pattern.compile(
@@ -76,12 +76,12 @@ public final class PemKeys {
         }
     }
 
-    /** Whether the text holds an encrypted PKCS#8 key, which {@link #parse} needs a password for. */
+    /** Returns whether the text holds an encrypted PKCS#8 key, which {@link #parse} needs a password for. */
     public static boolean needsPassword(String text) {
         return text.contains("-----BEGIN ENCRYPTED PRIVATE KEY-----");
     }
 
-    /** Whether the private key is the one of this certificate. */
+    /** Returns whether the private key is the one of this certificate. */
     public static boolean belongsTo(PrivateKey key, X509Certificate certificate) {
         if (key instanceof RSAKey own) {
             return certificate.getPublicKey() instanceof RSAKey certified

@@ -10,11 +10,12 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the newest certificate. A handshake asks for an alias first and for key and chain later: the alias names one reading of the
- * files, so that both are of one pair even if the files change in between.
+ * A key manager that presents the latest certificate of a {@link ReloadingTls}.
  *
- * <p>The certificate is shown whatever authorities the other side asks for: who is refused should be told why, and that is said only of a certificate
- * that is seen.
+ * <p>A handshake first asks for an alias, and later for that alias's key and chain. Each alias names one version of the
+ * files, so the key and chain match even if the files change in between.
+ *
+ * <p>The certificate is sent regardless of which CAs the peer asks for, so that the peer can report why it rejects it.
  */
 final class ReloadingKeyManager extends X509ExtendedKeyManager {
     private final ReloadingTls tls;

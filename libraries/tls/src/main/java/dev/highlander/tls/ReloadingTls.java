@@ -36,10 +36,10 @@ public final class ReloadingTls {
 
     /** Receives the outcome of each reload. */
     public interface Listener {
-        /** The files have changed, and this is in use now. */
+        /** Called when changed files have been loaded and are in use. */
         void reloaded(TlsMaterial material);
 
-        /** The files cannot be used, and {@code kept} stays in use. Called once for each reason. */
+        /** Called when the files cannot be loaded, once for each distinct reason. {@code kept} stays in use. */
         void failed(TlsMaterial kept, IOException reason);
     }
 
@@ -73,7 +73,7 @@ public final class ReloadingTls {
         this.checkedAt = nanos.getAsLong();
     }
 
-    /** What the files held at most one check interval ago. */
+    /** Returns the contents of the files, which are at most one check interval old. */
     public TlsMaterial material() {
         return newest().material();
     }

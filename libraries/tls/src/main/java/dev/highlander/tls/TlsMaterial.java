@@ -44,7 +44,7 @@ public record TlsMaterial(PrivateKey key, List<X509Certificate> chain, X509Exten
         }
     }
 
-    /** The leaf certificate. */
+    /** Returns the leaf certificate. */
     public X509Certificate certificate() {
         return chain.getFirst();
     }

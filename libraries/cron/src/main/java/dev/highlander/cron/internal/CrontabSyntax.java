@@ -19,7 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Relates the schedules that people write in crontabs and other schedulers to those that Kubernetes reads. */
+/**
+ * Converts cron expressions from crontab syntax to the syntax of Kubernetes, and explains why an expression is invalid.
+ */
 public final class CrontabSyntax {
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final List<Field> FIELDS = List.of(new Field("minute", 0, 59, List.of()),
@@ -83,7 +85,7 @@ public final class CrontabSyntax {
                 .findFirst().orElse("expected a schedule of at most 256 characters, such as `*/5 * * * *`");
     }
 
-    /** What a valid schedule does that its writer is unlikely to mean. */
+    /** Returns warnings about a schedule that is valid but probably not what its author intended. */
     public static List<String> warnings(String schedule) {
         List<String> fields = fields(schedule);
         List<String> warnings = new ArrayList<>();

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the yearly rule at the end of a time zone file, such as {@code CET-1CEST,M3.5.0,M10.5.0/3}; see tzset(3). Pure. */
+/**
+ * Reads the yearly rule at the end of a time zone file, such as {@code CET-1CEST,M3.5.0,M10.5.0/3}; see tzset(3). It
+ * does no I/O.
+ */
 final class PosixZone {
     private static final int FIRST_YEAR = 1970;
     private static final int LAST_YEAR = 2200;

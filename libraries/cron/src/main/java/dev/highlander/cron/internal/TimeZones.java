@@ -9,8 +9,8 @@ import java.time.zone.ZoneRules;
 import java.util.function.Function;
 
 /**
- * The rules of time zones. They are Java's, which are as old as its runtime, until a process chooses the machine's files.
- * Like the default time zone, that choice holds for the whole process. Thread-safe.
+ * Provides the rules of time zones. By default they come from the JDK, and are only as recent as that. A process can
+ * switch to the operating system's zone files instead, which affects the whole JVM. Thread-safe.
  */
 public final class TimeZones {
     private static volatile Function<ZoneId, ZoneRules> source = ZoneId::getRules;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Reads the UTC offsets of a time zone file in the format TZif, version 2 or later; see tzfile(5). Pure. */
+/** Reads the UTC offsets of a time zone file in the format TZif, version 2 or later; see tzfile(5). It does no I/O. */
 final class TzifParser {
     /** The magic, the version and 15 reserved bytes. */
     private static final int PREAMBLE_BYTES = 20;

@@ -1,4 +1,4 @@
-/** Code that Highlander's modules share. No API: it may change in any release. */
+/** Code that Highlander's modules share. This package is not part of the API, and may change in any release. */
 @NullMarked
 package dev.highlander.cron.internal;
 

@@ -22,11 +22,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a controller reconcile what this replica owns, and nothing else.
+ * Restricts a Java Operator SDK controller to the resources that are assigned to this replica.
  *
- * <p>The SDK tells its metrics when the work on a resource begins and when it has ended, with all that follows from it written: status, finalizers, the
- * resource itself. That is exactly as long as the resource must not change hands, and longer than a reconciler's own method. The metrics also run the
- * reconciliation, workflows included, and so can leave it out. They are a proxy, because their methods differ between versions ({@link SdkApi}).
+ * <p>A resource must not move to another replica until the SDK has written its status and finalizers, which happens
+ * after the reconciler's method returns. The SDK's metrics callbacks span exactly that period, so this class hooks into
+ * them. One callback also wraps the reconciliation and its workflows, and can therefore skip them. The hook is a
+ * dynamic proxy, because the callbacks differ between SDK versions ({@link SdkApi}).
  */
 final class OwnedWork implements InvocationHandler {
     private static final String RECONCILE = "reconcile";
@@ -39,7 +40,7 @@ final class OwnedWork implements InvocationHandler {
     /** By controller and resource. The SDK can begin the next reconciliation before it has announced the end of the last. */
     private final Map<List<Object>, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
-    /** What a thread does: with leave, or without it. */
+    /** One reconciliation on the current thread, with its permit if it got one. */
     private static final class Work {
         final HasMetadata resource;
         final List<Object> key;
@@ -60,7 +61,7 @@ final class OwnedWork implements InvocationHandler {
         this.others = others;
     }
 
-    /** Metrics in front of the operator's own, which still get every call. */
+    /** Wraps the operator's own metrics, which still receive every call. */
     static Metrics around(Metrics others, SdkApi sdk, ShardAssignment assignment) {
         return (Metrics) Proxy.newProxyInstance(Metrics.class.getClassLoader(), new Class<?>[]{Metrics.class},
                 new OwnedWork(sdk, assignment, others));
@@ -107,7 +108,10 @@ final class OwnedWork implements InvocationHandler {
         };
     }
 
-    /** A resource that is still claimed would be left out, which the SDK takes for a success that ends its retries. */
+    /**
+     * Waits for the resource's previous reconciliation to end, and then requests a permit. Without the wait this one
+     * could be skipped, which the SDK treats as a success and does not retry.
+     */
     private void begin(Work work) {
         CURRENT.set(work);
         CompletableFuture<Void> previous = ends.put(work.key, work.end);
@@ -135,9 +139,10 @@ final class OwnedWork implements InvocationHandler {
     }
 
     /**
-     * Nothing is to be done.
+     * Returns the result of a skipped reconciliation or cleanup.
      *
-     * @param unproven whether the resource is this replica's still, which only cannot renew its lease: then it looks again
+     * @param unproven whether the resource is still assigned to this replica, whose lease has expired; it is then
+     *     rescheduled
      */
     private static Object leftOut(String name, boolean unproven) {
         if (name.equals(RECONCILE)) {

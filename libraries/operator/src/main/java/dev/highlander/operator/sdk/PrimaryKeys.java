@@ -17,14 +17,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The primary resources of a controller. It stands behind the SDK's filters, so the controller's configuration stays as it is.
+ * Tracks a controller's primary resources, and passes on events only for those assigned to this replica. It runs after
+ * the SDK's own filters, so the controller's configuration needs no change.
  *
- * <ol>
- * <li>An event that the filters have accepted is passed on if its object is this replica's.
- * <li>The object is remembered in any case, and reconciled when it comes to this replica.
- * </ol>
- *
- * <p>It is an event source because those hear of every update, and a key can change by one that the filters drop.
+ * <p>It also remembers the resources of other replicas, to reconcile them when they move here. It is an event source
+ * because event sources see every update, and an update that the filters drop can still change a sharding key.
  */
 final class PrimaryKeys<P extends HasMetadata> extends AbstractEventSource<Void, P>
         implements

@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What differs between versions of the Java Operator SDK, found by reflection. Version 5.3 renamed the methods of {@link Metrics} and moved
- * {@code ResourceAction}. The methods have defaults, so code that overrides the wrong ones would link and never be called.
+ * Uses reflection to hide the differences between versions of the Java Operator SDK. Version 5.3 renamed the methods of
+ * {@link Metrics} and moved {@code ResourceAction}. The methods have defaults, so code that overrides the wrong ones
+ * would link and never be called.
  */
 final class SdkApi {
     /** The calls of {@link Metrics} by which a reconciliation is tied to a permit. */

@@ -29,9 +29,9 @@ public final class ShardedOperator extends Operator {
     private final Shards shards;
 
     /**
-     * This process as a replica, as {@link Replica#of(String)} describes it.
+     * Creates an operator with the default settings of {@link Replica#of(String)}.
      *
-     * @param config name of the ShardConfig by which the replicas find each other
+     * @param config the name of the ShardConfig that the replicas share
      */
     public ShardedOperator(String config) {
         this(Replica.of(config), ignored -> {});

@@ -27,7 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A fence in a file next to the files that it protects. The highest epoch is synced to disk before its owner acts. Thread-safe.
+ * Protects files from the writes of a former owner, by keeping the highest epoch in a file next to them. The highest
+ * epoch is synced to disk before its owner acts. Thread-safe.
  *
  * <pre>{@code
  * FileFence fence = FileFence.open(folder.resolve("report.fence"));
@@ -35,20 +36,21 @@ import java.util.concurrent.locks.ReentrantLock;
  * fence.replace(ownership, folder.resolve("report.csv"), bytes);
  * }</pre>
  *
- * <p><strong>It is strict</strong> among processes that change the files only through {@link #run} or {@link #replace}, on a
- * file system with working locks: a local one, or NFS 4 or later. A write holds the lock on {@code <file>.lock} from its check
- * to its end. So an old owner that is paused inside a write blocks its successor until it resumes or is killed, which the
- * successor's elector reports. It does not cover writers that bypass it, or a disk that loses synced data.
+ * <p><strong>Guarantee:</strong> once a new owner has raised the fence, no write of a former owner succeeds. This holds
+ * if all processes change the files only through {@link #run} or {@link #replace}, on a file system with working locks:
+ * a local one, or NFS 4 or later. A write holds the lock on {@code <file>.lock} from its check to its end. So an old
+ * owner that is paused inside a write blocks its successor until it resumes or is killed, which the successor's elector
+ * reports. It does not cover writers that bypass it, or a disk that loses synced data.
  *
- * <p>The file holds the epoch, the holder and the lease, and is replaced atomically. It fences one lease. Another lease, such
- * as a renamed one, can take it over only with a higher epoch.
+ * <p>The file holds the epoch, the holder and the lease, and is replaced atomically. It fences one lease. Another
+ * lease, such as a renamed one, can take it over only with a higher epoch.
  */
 public final class FileFence implements Fence {
     private static final String HOLDER = "holder ";
     private static final String LEASE = "lease ";
     private static final String UNCLAIMED = "-";
     private static final long PATIENCE_SECONDS = 1;
-    /** The locks of files exclude processes, not threads of one: these do, by the file's real path. */
+    /** One lock for each fence file, by its real path. File locks exclude other processes, but not other threads. */
     private static final ConcurrentMap<Path, ReentrantLock> threads = new ConcurrentHashMap<>();
 
     private final Path file;
@@ -119,7 +121,10 @@ public final class FileFence implements Fence {
         }
     }
 
-    /** Like {@link #run(Ownership, Effect)}, for an epoch that has come from elsewhere. */
+    /**
+     * Like {@link #run(Ownership, Effect)}, for a caller that has only the lease's name and epoch, for example from a
+     * request.
+     */
     public void run(LeaseName lease, Epoch epoch, Effect effect) throws IOException, InterruptedException {
         thread.lockInterruptibly();
         try (FileChannel channel = lockFile(); FileLock ignored = channel.lock()) {
@@ -175,7 +180,10 @@ public final class FileFence implements Fence {
                 StandardOpenOption.WRITE);
     }
 
-    /** A lease that was renamed goes on above the old one's epochs; two at a time would refuse each other for ever. */
+    /**
+     * Reads the fence's state. Another lease may take the file over only with a higher epoch, because two leases that
+     * shared it would keep rejecting each other.
+     */
     private Mark markFor(LeaseName lease, Epoch epoch) throws IOException {
         Mark mark = read();
         boolean another = !mark.lease.isEmpty() && !mark.lease.equals(lease.value());
@@ -208,7 +216,7 @@ public final class FileFence implements Fence {
                 .findFirst().orElse(otherwise);
     }
 
-    /** Durable before it is visible: written aside, forced, and moved into place. */
+    /** Replaces a file atomically: writes a temporary file, syncs it, and renames it. */
     private static void write(Path target, byte[] content) throws IOException {
         Path whole = target.toAbsolutePath();
         Path aside = whole.resolveSibling(whole.getFileName() + ".new");

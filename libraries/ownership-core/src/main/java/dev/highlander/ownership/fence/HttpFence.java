@@ -29,16 +29,20 @@ import java.util.concurrent.Executor;
  * }</pre>
  *
  * <p>{@link HttpFenceGate} is the server side. To raise the fence, this sends a {@code POST} with {@value #LEASE},
- * {@value #EPOCH} and {@value #HOLDER} to a URL of the server's choice. Any 2xx status accepts the epoch, and 412 rejects it.
- * Both responses carry the highest epoch in {@value #EPOCH}.
+ * {@value #EPOCH} and {@value #HOLDER} to a URL of the server's choice. Any 2xx status accepts the epoch, and 412
+ * rejects it. Both responses carry the highest epoch in {@value #EPOCH}.
  *
- * <p><strong>It is as strict as the server</strong>, which must check and write atomically, and keep the epoch across its
- * restarts. A server that ignores the headers fences nothing. A proxy that repeats requests is harmless.
+ * <p><strong>The guarantee depends on the server.</strong> It must check the epoch and write in one atomic step, and
+ * keep the epoch across its restarts. A server that ignores the headers fences nothing. A proxy that repeats requests
+ * is harmless.
  */
 public final class HttpFence implements Fence {
     /** The header that names the lease. */
     public static final String LEASE = "Highlander-Lease";
-    /** The header that holds the epoch: of the sender in a request, the highest that was seen in a response. */
+    /**
+     * The header for the epoch. In a request it has the sender's epoch, and in a response the highest epoch that the
+     * server has seen.
+     */
     public static final String EPOCH = "Highlander-Epoch";
     /** The header that names the holder, in the request that raises the fence. */
     public static final String HOLDER = "Highlander-Holder";

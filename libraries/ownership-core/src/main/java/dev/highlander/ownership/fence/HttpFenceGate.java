@@ -11,7 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server side of a fence over HTTP, for any HTTP server. Thread-safe.
+ * Lets any HTTP server reject the requests of a former owner. It checks the headers that {@link HttpFence} sets.
+ * Thread-safe.
  *
  * <pre>{@code
  * HttpFenceGate.Verdict verdict = gate.admit(request::getHeader);
@@ -20,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p><strong>It is strict while the server runs, for writes that are complete when it responds.</strong> The server may itself
- * pause between the verdict and the write while a newer owner is admitted, so pass the epoch on to the database or file where a
- * slow write ends. The state is a {@link LocalFence}: a server with persistent data must admit the highest epoch in that data
- * before it starts to listen.
+ * <p><strong>The guarantee lasts only while the server runs, and covers only writes that are complete when it
+ * responds.</strong> The server may itself pause between the verdict and the write while a newer owner is admitted, so
+ * pass the epoch on to the database or file where a slow write ends. The state is a {@link LocalFence}: a server with
+ * persistent data must admit the highest epoch in that data before it starts to listen.
  */
 public final class HttpFenceGate {
     private static final int OK = 200;
@@ -33,7 +34,7 @@ public final class HttpFenceGate {
 
     private final LocalFence fence;
 
-    /** A gate that keeps its epochs in this fence. */
+    /** Creates a gate that keeps its epochs in this fence. */
     public HttpFenceGate(LocalFence fence) {
         this.fence = fence;
     }
@@ -96,7 +97,7 @@ public final class HttpFenceGate {
                 "header " + HttpFence.EPOCH + ": '" + epoch + "', expected a number of 0 or more", Epoch.NONE));
     }
 
-    /** The number that a header holds, or nothing if it is none. */
+    /** Returns the number that a header holds, or empty if it is none. */
     static Optional<Epoch> epoch(String text) {
         try {
             return Optional.of(new Epoch(Long.parseLong(text.strip())));
@@ -115,7 +116,7 @@ public final class HttpFenceGate {
                 + " has been seen: the sender is not the owner any more and must stop", highest);
     }
 
-    /** A local fence has answered when it returns. */
+    /** Returns the response of a local fence, which is always complete already. */
     private static Fence.Answer now(CompletionStage<Fence.Answer> answer) {
         return answer.toCompletableFuture().join();
     }
@@ -132,7 +133,7 @@ public final class HttpFenceGate {
      * @param epoch the highest epoch seen, for the header {@value HttpFence#EPOCH}; none if the request was malformed
      */
     public record Verdict(int status, String text, Epoch epoch) {
-        /** Whether the request may proceed. */
+        /** Returns whether the request may proceed. */
         public boolean admitted() {
             return status == OK;
         }

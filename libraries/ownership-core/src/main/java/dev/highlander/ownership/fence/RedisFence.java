@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fence in the Redis that it protects, as Lua scripts for any client. The script that writes also checks the epoch.
+ * Protects data in Redis from the writes of a former owner. It provides Lua scripts that work with any Redis client.
+ * The script that writes also checks the epoch.
  *
  * <pre>{@code
  * RedisFence fence = new RedisFence((script, keys, values) -> commands.eval(script, MULTI, keys, values));
@@ -24,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * commands.eval(store, STATUS, RedisFence.keys(ownership, "report:{tenant/default}"), RedisFence.values(ownership, "text"));
  * }</pre>
  *
- * <p>The key is {@code highlander:fence:{<lease>}}, a hash of {@code epoch} and {@code holder} that never expires. The braces
- * are a hash tag: in Redis Cluster, give every protected key the tag {@code {<lease>}}, so that all are in one slot. Epochs are
- * compared as decimal strings, because Lua's numbers are exact only up to 2⁵³.
+ * <p>The key is {@code highlander:fence:{<lease>}}, a hash of {@code epoch} and {@code holder} that never expires. The
+ * braces are a hash tag: in Redis Cluster, give every protected key the tag {@code {<lease>}}, so that all are in one
+ * slot. Epochs are compared as decimal strings, because Lua's numbers are exact only up to 2⁵³.
  *
- * <p><strong>It is strict</strong> for writes through these scripts, as long as Redis keeps acknowledged writes. A failover can
- * lose the newest epoch, and so can a crash without {@code appendfsync always}; where that matters, keep the fence in a durable
- * store. It does not cover writers that bypass the script.
+ * <p><strong>Guarantee:</strong> once a new owner has raised the fence, no write of a former owner succeeds. This holds
+ * for writes through these scripts, as long as Redis keeps acknowledged writes. A failover can lose the newest epoch,
+ * and so can a crash without {@code appendfsync always}; where that matters, keep the fence in a durable store. It does
+ * not cover writers that bypass the script.
  */
 public final class RedisFence implements Fence {
     /** The prefix of the error for a rejected write. A space and the highest epoch follow. */
@@ -74,7 +76,7 @@ public final class RedisFence implements Fence {
         this.scripts = scripts;
     }
 
-    /** The Redis key of a lease's fence. */
+    /** Returns the Redis key of a lease's fence. */
     public static String key(LeaseName lease) {
         return "highlander:fence:{" + lease + "}";
     }
@@ -88,12 +90,12 @@ public final class RedisFence implements Fence {
         return CHECK + effect;
     }
 
-    /** The keys of a guarded script: the fence's, then the effect's own. */
+    /** Returns the {@code KEYS} for a guarded script: the fence's key, followed by your own. */
     public static List<String> keys(Ownership ownership, String... own) {
         return Stream.concat(Stream.of(key(ownership.lease())), Stream.of(own)).toList();
     }
 
-    /** The values of a guarded script: the epoch, then the effect's own. */
+    /** Returns the {@code ARGV} for a guarded script: the epoch, followed by your own arguments. */
     public static List<String> values(Ownership ownership, String... own) {
         return Stream.concat(Stream.of(ownership.epoch().toString()), Stream.of(own)).toList();
     }
@@ -153,7 +155,7 @@ public final class RedisFence implements Fence {
     @FunctionalInterface
     public interface Scripts {
         /**
-         * Runs it, by {@code EVAL} or {@code EVALSHA}.
+         * Runs a script with {@code EVAL} or {@code EVALSHA}.
          *
          * @param script its text
          * @param keys its keys

@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fence in the database that it protects: one row for each lease, locked in the transaction of each effect.
+ * Protects a SQL database from the writes of a former owner. A table in that database stores the highest epoch of each
+ * lease, and each transaction locks and checks that row.
  *
  * <pre>{@code
  * SqlFence fence = SqlFence.in(dataSource);
@@ -32,26 +33,28 @@ import org.slf4j.LoggerFactory;
  * });
  * }</pre>
  *
- * <p>The table is created when it is first missed. For a role that may not create it, see {@link #tableDefinition}.
+ * <p>The table is created on first use. If the database user may not create tables, see {@link #tableDefinition}.
  *
- * <p><strong>Reach: strict</strong>, for every effect that goes through {@link #inTransaction} or calls {@link #check} in its own
- * transaction before it commits, in the same database. The row stays locked until the commit: a new owner raises it either before, and
- * the effect is refused, or after, and then reads what the effect has written. The price is that effects of one lease are executed one
- * after the other. Not covered: a database that forgets what it has committed (a replica promoted without the last transactions,
- * {@code synchronous_commit = off} and a crash).
+ * <p><strong>Guarantee:</strong> once a new owner has raised the fence, no transaction of a former owner commits. This
+ * covers every transaction in the same database that uses {@link #inTransaction} or calls {@link #check} before its
+ * commit. The row stays locked until the commit. So either the new owner raises the fence first and the transaction is
+ * rejected, or the new owner waits and then sees its writes.
  *
- * <p>Without a fence row, a row can carry its own epoch:
+ * <p>Because of that lock, the transactions of one lease run one at a time. The guarantee does not hold if the database
+ * loses commits, as when a lagging replica is promoted, or after a crash with {@code synchronous_commit = off}.
+ *
+ * <p>As an alternative to this class, you can store an epoch in each row:
  *
  * <pre>{@code
  * update account set balance = ?, epoch = ? where id = ? and epoch <= ?
  * }</pre>
  *
- * with the owner's epoch in both places; no row updated means refused. That is one statement and strict for each row from the moment at
- * which the new owner has written its epoch into it, and not before: a row that it has not touched yet still accepts an old owner's
- * epoch. So a new owner writes its epoch into every row that it takes over, then reads, then acts. A subquery on the fence's table in
- * the same statement ({@code … and exists (select …)}) is <em>not</em> strict, because it reads without locking.
+ * <p>Pass the owner's epoch for both epoch parameters. If no row is updated, the write was rejected. A row is protected
+ * only after the new owner has written its epoch there, so a new owner must update each row before it reads it and
+ * acts. Do not replace the check with a subquery on the fence's table ({@code … and exists (select …)}), because that
+ * reads without locking.
  *
- * <p>Standard SQL with {@code for update}: PostgreSQL, MySQL, MariaDB, Oracle, H2. Thread-safe.
+ * <p>The class uses standard SQL with {@code for update}, as in PostgreSQL, MySQL, MariaDB, Oracle and H2. Thread-safe.
  */
 public final class SqlFence implements Fence {
     /** The default name of the fence's table. */
@@ -59,7 +62,10 @@ public final class SqlFence implements Fence {
 
     private static final Logger log = LoggerFactory.getLogger(SqlFence.class);
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}(\\.[A-Za-z_][A-Za-z0-9_]{0,62})?");
-    /** Stands where an epoch was seen in an effect before its owner has raised the fence; whoever does so first claims it. */
+    /**
+     * The holder in a row whose epoch came from a write. The first holder that raises the fence to that epoch replaces
+     * it.
+     */
     private static final String UNCLAIMED = "-";
     private static final int TRIES = 5;
     /** The SQL states of a missing table: PostgreSQL's, MySQL's and H2's. */
@@ -77,13 +83,13 @@ public final class SqlFence implements Fence {
         this.executor = executor;
     }
 
-    /** A fence in {@link #DEFAULT_TABLE}, which is raised on separate threads. */
+    /** Returns a fence in {@link #DEFAULT_TABLE}, which is raised on separate threads. */
     public static SqlFence in(DataSource database) {
         return in(database, DEFAULT_TABLE, LibraryThreads.bounded("sql-fence", 32));
     }
 
     /**
-     * A fence in the given table.
+     * Returns a fence in the given table.
      *
      * @param database the protected database; its connections may be in auto-commit mode, and are returned in their
      *     original mode
@@ -99,7 +105,7 @@ public final class SqlFence implements Fence {
         return new SqlFence(database, table, executor);
     }
 
-    /** The statement that creates the table, for your own migrations. */
+    /** Returns the statement that creates the table, for your own migrations. */
     public String tableDefinition() {
         return "create table " + table + " (lease varchar(253) not null primary key, epoch bigint not null, "
                 + "holder varchar(320) not null)";
@@ -163,7 +169,10 @@ public final class SqlFence implements Fence {
         }
     }
 
-    /** Like {@link #inTransaction(Ownership, Work)}, for an epoch that has come from elsewhere. */
+    /**
+     * Like {@link #inTransaction(Ownership, Work)}, for a caller that has only the lease's name and epoch, for example
+     * from a request.
+     */
     public <T extends @Nullable Object> T inTransaction(LeaseName lease, Epoch epoch, Work<T> work)
             throws SQLException {
         AtomicBoolean begun = new AtomicBoolean();
@@ -184,11 +193,11 @@ public final class SqlFence implements Fence {
     }
 
     /**
-     * Checks an epoch in the caller's transaction, and holds the fence until that ends.
+     * Checks an epoch in the caller's transaction, and keeps the fence's row locked until that transaction ends.
      *
-     * @param connection in a transaction; what it has done before is protected as well
-     * @param lease under which lease the effect is done
-     * @param epoch the epoch it carries
+     * @param connection a connection with an open transaction, whose earlier writes are protected too
+     * @param lease the writer's lease
+     * @param epoch the writer's epoch
      * @throws StaleEpochException if it is older than the fence; the caller must roll back
      * @throws IllegalStateException if the connection is in auto-commit mode, in which the lock would be let go at once
      * @throws SQLException if the database fails
@@ -298,7 +307,7 @@ public final class SqlFence implements Fence {
         }
     }
 
-    /** For what is harmless to do twice: two who insert at once, or a serialisation failure, are settled by another try. */
+    /** Runs an idempotent transaction, and retries it after a concurrent insert or a serialization failure. */
     private <T> T retried(Work<T> work) throws SQLException {
         for (int tried = 1;; tried++) {
             try {
@@ -311,7 +320,7 @@ public final class SqlFence implements Fence {
         }
     }
 
-    /** A row that another has just inserted, or transactions that cannot be put in a row. */
+    /** Whether a failure is a constraint violation, a deadlock or a serialization failure. */
     private static boolean isConflict(SQLException failure) {
         String state = failure.getSQLState();
         return state != null && (state.startsWith("23") || state.startsWith("40"));

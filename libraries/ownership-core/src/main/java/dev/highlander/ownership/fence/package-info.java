@@ -1,7 +1,9 @@
 /**
- * Implementations of {@link dev.highlander.ownership.Fence} for a SQL database, a file, an HTTP service and Redis. They need only the JDK.
+ * Implementations of {@link dev.highlander.ownership.Fence} for a SQL database, a file, an HTTP service and Redis. They
+ * need only the JDK.
  *
- * <p>Each class states its guarantee. <em>Strict</em> means that no write of an old owner is accepted once its successor has been notified.
+ * <p>A fence rejects a former owner's writes once its successor has started. Each class states the conditions under
+ * which that holds.
  */
 @NullMarked
 @Supported

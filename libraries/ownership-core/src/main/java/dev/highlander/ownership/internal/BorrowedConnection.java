@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * A connection set up for the store: auto-commit, an isolation level and a timeout. Closing restores its settings, because not every pool
- * does.
+ * A connection set up for the store: auto-commit, an isolation level and a timeout. Closing restores its settings,
+ * because not every pool does.
  */
 public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, boolean isolationChanged,
         int networkTimeout)

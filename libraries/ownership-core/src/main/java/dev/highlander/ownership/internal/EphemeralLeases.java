@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Leases whose record a store deletes once they are unused, so that a lock for each entity leaves nothing behind. Without a record, such a
- * lease's epochs start from the store's clock in microseconds, which is above all that the deleted record had reached.
+ * The rules for leases whose name ends with {@code .ephemeral}. A store deletes the record of such a lease once it is
+ * unused, so that taking a lock for each entity does not fill the store. If the lease is used again, its epoch starts
+ * from the store's clock in microseconds, which is higher than any epoch of the deleted record.
  *
- * <p>An instance tells a store without expiring keys when to look for old records. Thread-safe.
+ * <p>For stores without expiring keys, an instance decides when to delete old records. Thread-safe.
  */
 public final class EphemeralLeases {
     /** How the names of such leases end. */
@@ -31,17 +32,19 @@ public final class EphemeralLeases {
         this.nextSweep = new AtomicLong(time.nanos());
     }
 
-    /** Whether a lease is one. */
+    /** Whether a lease is ephemeral. */
     public static boolean isEphemeral(LeaseName lease) {
         return lease.value().endsWith(SUFFIX);
     }
 
-    /** Whether a request acquires one. */
+    /** Whether a request acquires an ephemeral lease. */
     public static boolean acquires(LeaseRequest request) {
         return request instanceof LeaseRequest.Acquire && isEphemeral(request.lease());
     }
 
-    /** Whether the caller is to sweep before this batch. Only processes that take such leases do. */
+    /**
+     * Whether the caller should delete old records before this batch. Only processes that take ephemeral leases do so.
+     */
     public boolean claimSweep(List<LeaseRequest> batch) {
         long due = nextSweep.get();
         return time.nanos() - due >= 0 && batch.stream().anyMatch(EphemeralLeases::acquires)

@@ -13,15 +13,18 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Grants nothing for one lease after a replica has become the primary. The replica may lack the latest grants and renewals, so a lease that
- * looks free there may have a holder until one TTL after the failover. Renewals go on: who sends one is within its deadline.
+ * Delays new grants for one TTL after the store's server has failed over.
  *
- * <p>The same wait follows the start of a server without its data, which cannot be told from a new server.
+ * <p>A promoted replica may lack the latest grants and renewals, so a lease that looks free there may still have a
+ * holder. Renewals are not delayed, because a holder renews only before its deadline.
  *
- * @param elapsed at most the time since the failover or the start, taken before the batch is sent
+ * <p>The same wait applies when a server starts without data, because a new server looks like one that has lost its
+ * data.
+ *
+ * @param elapsed a lower bound for the time since the failover or the start, measured before the batch is sent
  */
 public record FailoverWait(Cause cause, Duration elapsed) {
-    /** Leases of days serve as records or as ShedLock's upper bounds, and must not be refused for as long. */
+    /** The longest wait. Some leases have a TTL of days, such as ShedLock's, and must not be blocked for that long. */
     public static final Duration LONGEST = Duration.ofMinutes(5);
     /** For a server that has had no failover. */
     public static final FailoverWait NONE = new FailoverWait(LONGEST);
@@ -75,8 +78,8 @@ public record FailoverWait(Cause cause, Duration elapsed) {
     }
 
     /**
-     * The batch to send instead, in which each acquisition that has to wait is a read. So is a release before it of the same lease: who
-     * exchanges one grant for another must not end up with neither.
+     * Returns the batch with a read in place of each acquisition that must wait. An earlier release of the same lease
+     * also becomes a read, so that a caller that swaps one grant for another does not lose both.
      */
     public List<LeaseRequest> restrict(List<LeaseRequest> batch) {
         if (elapsed.compareTo(LONGEST) >= 0) {

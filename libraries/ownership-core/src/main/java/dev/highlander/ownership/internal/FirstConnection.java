@@ -2,7 +2,10 @@ package dev.highlander.ownership.internal;
 
 import java.time.Duration;
 
-/** A store's first connection also loads its client's classes, so its time does not count against the first request. */
+/**
+ * Defines the timeout of a store's first connection. That connection is slow because it also loads the client's
+ * classes, so it does not count against the timeout of the first request.
+ */
 public final class FirstConnection {
     /** The default timeout of one attempt, with its login. */
     public static final Duration TIMEOUT = Duration.ofSeconds(4);

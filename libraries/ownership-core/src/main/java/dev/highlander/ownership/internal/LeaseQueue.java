@@ -17,20 +17,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps on their way to the database: who asks never blocks, and what is asked while the connections are busy goes together in
- * the next call.
+ * Queues lease requests for a SQL database, so that callers never block. Requests that arrive while all connections are
+ * busy are sent together in the next call.
  *
- * <p>Each worker has a platform thread while there is something to do: a virtual thread's socket reads go through a poller thread, which
- * adds two thread switches to each call. A batch is carried out by one worker, in calls of
- * at most {@link #LARGEST_CALL} steps one after the other, so steps on the same lease keep their order.
+ * <p>One worker executes a whole batch, in consecutive calls of at most {@link #LARGEST_CALL} requests, so that the
+ * batch's requests on one lease stay in order. Workers use platform threads, because a virtual thread reads its socket
+ * through a poller thread, which adds two thread switches to each call.
  */
 public final class LeaseQueue {
     /** Bounds how long the rows of one call stay locked: about 10 ms. */
     static final int LARGEST_CALL = 500;
 
-    /** Carries out calls; blocks. One for each connection. */
+    /** Executes requests on one connection, blocking. */
     public interface Caller {
-        /** Answers the steps in order, or throws why not. */
+        /** Returns the responses in the order of the requests. */
         List<LeaseAnswer> call(List<LeaseRequest> steps);
     }
 
@@ -38,7 +38,7 @@ public final class LeaseQueue {
     private final TimeSource time;
     private final int limit;
     private final List<Worker> workers = new ArrayList<>();
-    /** What is discarded after the close has been failed by it. */
+    /** It may discard tasks after the queue is closed, because closing has already failed their requests. */
     private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS,
             new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("lease-call-", 1).factory(),
             new ThreadPoolExecutor.DiscardPolicy());
@@ -96,7 +96,7 @@ public final class LeaseQueue {
         return pending.answers;
     }
 
-    /** Fails what waits; what is at the database fails or is answered there. */
+    /** Fails the queued requests. Those already sent to the database complete normally. */
     public void close() {
         List<Pending> left;
         lock.lock();

@@ -5,7 +5,10 @@ import dev.highlander.ownership.time.TimeSource;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** How {@link dev.highlander.ownership.Highlander} finds a store module, through {@link java.util.ServiceLoader}. */
+/**
+ * The service interface of a store module. {@link dev.highlander.ownership.Highlander} loads the implementations with
+ * {@link java.util.ServiceLoader}, and asks them to open a URL or a data source.
+ */
 public interface LeaseStoreProvider {
     /**
      * Opens the store at a URL; empty if the scheme is another store's.

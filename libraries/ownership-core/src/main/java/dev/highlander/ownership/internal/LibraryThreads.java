@@ -8,8 +8,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads on which leases are kept and their losses announced. They are platform threads: virtual threads are not preempted, and share
- * their carriers with the application, whose computations would hold them up past any deadline.
+ * Creates the threads that renew leases and notify listeners.
+ *
+ * <p>They are platform threads. Virtual threads share their carrier threads with the application and are not preempted,
+ * so a long computation in the application could delay a renewal past its deadline.
  */
 public final class LibraryThreads {
     private static final long IDLE_SECONDS = 2;

@@ -4,8 +4,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that another process writes, and when this process first saw it. A lease or heartbeat has expired once it has been observed unchanged for its
- * duration, so the clocks of two machines are never compared. All times are readings of one monotonic clock, in nanoseconds.
+ * A value that another process writes, and when this process first saw it. A lease or heartbeat has expired once it has
+ * been observed unchanged for its duration, so the clocks of two machines are never compared. All times are readings of
+ * one monotonic clock, in nanoseconds.
  *
  * @param value compared with {@code equals}
  * @param since a reading taken after the value was received

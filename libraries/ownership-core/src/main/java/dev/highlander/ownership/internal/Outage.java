@@ -5,13 +5,19 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Decides when a store warns: once for each reason, and only after a retry has failed too. Thread-safe. */
+/**
+ * Limits a store's warnings during an outage. Each distinct error is logged once, and only after the outage has lasted
+ * long enough for a retry to fail too. Thread-safe.
+ */
 public final class Outage {
-    /** An earlier failure may be that of a concurrent request, and no retry. */
+    /**
+     * How long an outage lasts before the first warning. An earlier failure may be a concurrent request's, and not a
+     * retry's.
+     */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final TimeSource time;
-    /** The reasons without their numbers. */
+    /** The errors that have been logged, with their digits removed. */
     private final Set<String> warnedOf = new HashSet<>();
     private boolean ongoing;
     private long began;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Puts a prefix before the name of each lease in a store, which it closes. */
+/** Wraps a store, and adds a prefix to the name of each lease. Closing the wrapper closes the store. */
 public record PrefixedLeaseStore(LeaseStore store, String prefix) implements LeaseStore {
     /** The store itself if the prefix is empty. */
     public static LeaseStore of(LeaseStore store, String prefix) {

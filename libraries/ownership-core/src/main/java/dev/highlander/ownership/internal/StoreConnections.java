@@ -39,7 +39,7 @@ public final class StoreConnections implements AutoCloseable {
     /** Something to do on a connection that is in auto-commit mode. */
     @FunctionalInterface
     public interface Work<T> {
-        /** Does it. */
+        /** Runs the work. */
         T apply(Connection connection) throws SQLException;
     }
 

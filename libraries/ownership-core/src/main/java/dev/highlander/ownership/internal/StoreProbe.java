@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Takes and releases a lease in a new store, so that a wrong address, a wrong login or a server that refuses writes stops a program instead
- * of leaving it without a leader.
+ * Checks at startup that a store works, by taking and releasing a lease. With a wrong address, a wrong login or a
+ * read-only server, the program then fails at once instead of running without a leader.
  */
 public final class StoreProbe {
     private static final LeaseName LEASE = LeaseName.of("highlander-probe");

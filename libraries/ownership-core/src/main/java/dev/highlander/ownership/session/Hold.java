@@ -5,25 +5,25 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 
 /**
- * A lease that this process holds in a session, or has asked for.
+ * The state of one lease that this process holds, or has requested, within a {@link Session}.
  *
- * @param lease which lease
- * @param claim made for this hold alone, in its session
- * @param session in which it is held
- * @param epoch with which it was granted; {@link Epoch#NONE} until that is heard
- * @param tries how many times it was asked for without an answer so far
- * @param relied since when the elector relies on it for a time to live: a reading of the monotonic clock
- * @param written a reading from before the store was last told to keep it
- * @param state what is to become of it
+ * @param lease the lease's name
+ * @param claim the holder id in the store, which is unique to this hold
+ * @param session the session that keeps the lease alive
+ * @param epoch the granted epoch; {@link Epoch#NONE} until the grant arrives
+ * @param tries the number of acquisitions without a response so far
+ * @param relied the monotonic time from which the elector may rely on the lease for one TTL
+ * @param written the monotonic time just before the lease was last extended in the store
+ * @param state whether the lease is in use, is to be released, or has been released
  */
 record Hold(LeaseName lease, HolderId claim, Session session, Epoch epoch, int tries, long relied, long written,
         State state) {
     enum State {
-        /** Its elector may rely on it. */
+        /** The lease is in use. */
         KEPT,
-        /** It will never be renewed again, and is to be given back. */
+        /** The lease is no longer renewed, and must be released. */
         OVER,
-        /** The store knows that, too. */
+        /** The lease has been released in the store. */
         RETURNED
     }
 

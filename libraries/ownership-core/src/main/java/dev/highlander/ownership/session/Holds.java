@@ -14,11 +14,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this process holds in sessions, and since when its electors rely on it. Each hold has a claim of its own. So one that was once called over is
- * never relied upon again, and can be given back at any time, late and twice as well. Thread-safe.
+ * Tracks the leases that this process holds within sessions, and when their electors last renewed them.
+ *
+ * <p>Each {@link Hold} has a unique holder id, and is never used again once it has ended. So it is safe to release it
+ * late, or twice. Thread-safe.
  */
 final class Holds {
-    /** After which part of its long time, in per cent, the store is told again that a lease is to be kept: each lease at its own instant. */
+    /**
+     * A lease is extended in the store after 45 to 70 percent of its stored duration, depending on its name, to spread
+     * the writes.
+     */
     private static final int SOONEST = 45;
     private static final int SPREAD = 25;
 
@@ -34,7 +39,7 @@ final class Holds {
         this.lastLook = new AtomicLong(time.nanos());
     }
 
-    /** An elector is about to ask for a lease: from now on nobody else may think that it is not relied upon. */
+    /** Records that an elector is about to request a lease, so that the lease is not released as unused. */
     Hold ask(LeaseName lease, HolderId bare, Session session, long asked) {
         return holds.compute(new Key(lease, bare), (ignored, known) -> known != null && known.session().equals(session)
                 // What was said to be over must not be granted when it is asked for once more.
@@ -43,16 +48,15 @@ final class Holds {
     }
 
     /**
-     * Notes a grant; false if the claim is over.
-     *
-     * <p>Also one that is heard too late to be relied upon: its elector knows that, and asks again.
+     * Records a grant, and returns false if the hold has already ended. A grant that arrives after the elector's
+     * deadline is recorded too, because the elector requests it again.
      */
     boolean granted(Hold asked, Epoch epoch) {
         Hold now = change(asked, known -> known.answered(epoch));
         return now != null && !now.isOver();
     }
 
-    /** Notes that another has it. What else was asked under this claim may be granted still. */
+    /** Records that another holder has the lease. Other pending requests of this hold may still be granted. */
     void refused(Hold asked) {
         change(asked, known -> {
             Hold left = known.answered(known.epoch());
@@ -83,7 +87,7 @@ final class Holds {
         return holds.containsKey(new Key(lease, bare));
     }
 
-    /** Whether it is time to tell the store again that the lease is to be kept. */
+    /** Whether the lease is due to be extended in the store. */
     boolean isToBeWritten(Hold hold) {
         int part = SOONEST + Math.floorMod(hold.lease().hashCode(), SPREAD);
         long longTime = hold.session().ttl().toNanos() * SessionLeaseStore.LONG;
@@ -94,7 +98,7 @@ final class Holds {
         change(hold, known -> known.writtenAt(sent));
     }
 
-    /** An elector gives a lease up; null if it is not held in a session. */
+    /** Ends and returns the hold of a lease that its elector releases; null if there is none. */
     @Nullable
     Hold end(LeaseName lease, HolderId bare, Epoch epoch) {
         Hold now = holds.computeIfPresent(new Key(lease, bare),
@@ -102,14 +106,16 @@ final class Holds {
         return now == null || !now.epoch().equals(epoch) ? null : now;
     }
 
-    /** A lease is taken from the elector of this process that has it under this claim; false if there is none. */
+    /** Ends the hold with this claim, and returns false if there is none. */
     boolean revoke(LeaseName lease, HolderId claim) {
         Hold now = holds.computeIfPresent(new Key(lease, Session.bare(claim)),
                 (ignored, known) -> known.claim().equals(claim) ? known.over() : known);
         return now != null && now.claim().equals(claim);
     }
 
-    /** The store knows that the claim is over. It is remembered as long as its elector may ask for it. */
+    /**
+     * Records that the lease has been released in the store. The hold is kept while its elector may still request it.
+     */
     void returned(Hold hold) {
         change(hold, Hold::returned);
     }
@@ -129,8 +135,8 @@ final class Holds {
     }
 
     /**
-     * The same for who wants the lease, which is held in the present session of this process. If nobody relies on it, nobody will: the claim is over,
-     * and may be given back. That of a request which arrived after all was over is known to nobody.
+     * Returns the remaining time of a lease in this process's session, for a candidate that wants it. A hold that has
+     * expired is ended, so that it can be released. A delayed request may also have left a claim that is unknown here.
      */
     Duration contest(LeaseName lease, HolderId claim) {
         Hold hold = holds.computeIfPresent(new Key(lease, Session.bare(claim)), (ignored, known) -> endedIfLate(known));
@@ -142,7 +148,9 @@ final class Holds {
         return left.isNegative() ? Duration.ZERO : left;
     }
 
-    /** What nobody relies on any more; looked for four times in a time to live, nothing in between. */
+    /**
+     * Returns the holds that are no longer renewed. It searches at most four times per TTL, and otherwise returns none.
+     */
     List<Hold> neglected(Duration ttl) {
         long last = lastLook.get();
         long now = time.nanos();

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for all who ask at the same time. Everybody is answered by one that began <em>after</em> he asked: what an earlier one found
- * may be out of date. Thread-safe; never blocks.
+ * Lets concurrent callers share one request. A caller always gets the response to a request that started <em>after</em>
+ * its call, because an earlier response could be stale. Thread-safe; never blocks.
  *
- * @param <T> what is answered
+ * @param <T> the response type
  */
 final class Rounds<T> {
     private enum Phase {
@@ -33,11 +33,11 @@ final class Rounds<T> {
     private TimeSource.Cancellable gathering = () -> {};
 
     /**
-     * Begins at rest.
+     * Creates an idle instance.
      *
-     * @param request made once for each round, never two at a time
-     * @param window how long those who have time wait for others
-     * @param patience how long an answer is awaited, so that one that is lost holds nobody up for ever
+     * @param request sends the shared request; never called while one is awaited
+     * @param window how long a caller that is not urgent waits for others to join
+     * @param patience the timeout of a request
      */
     Rounds(Supplier<CompletionStage<T>> request, TimeSource time, Duration window, Duration patience) {
         this.request = request;
@@ -47,9 +47,9 @@ final class Rounds<T> {
     }
 
     /**
-     * Asks.
+     * Returns the response to the next request.
      *
-     * @param isUrgent whether the next round begins as soon as it can, for all who wait for it
+     * @param isUrgent whether to send that request without waiting for the window
      */
     CompletionStage<T> ask(boolean isUrgent) {
         CompletableFuture<T> mine;
@@ -72,7 +72,7 @@ final class Rounds<T> {
         return mine;
     }
 
-    /** Under the lock. */
+    /** Starts the window. The caller holds the lock. */
     private void gather() {
         phase = Phase.GATHERING;
         gathering = time.after(window, this::gathered);

@@ -25,7 +25,7 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
     private static final String IN = "-in-";
     private static final int FIELDS = 4;
 
-    /** The session in which a claim was made; null if in none. */
+    /** Returns the session in which a claim was made, or null if in none. */
     public static @Nullable Session of(HolderId claim) {
         String token = claim.token();
         int end = endOfBare(token);
@@ -37,15 +37,15 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
                 new Epoch(Long.parseLong(fields[2])), fields[3]);
     }
 
-    /** The claim without its session suffix, if it has one. */
+    /** Returns the claim without its session suffix, if it has one. */
     public static HolderId bare(HolderId claim) {
         int end = endOfBare(claim.token());
         return end < 0 ? claim : HolderId.of(claim.name(), claim.token().substring(0, end));
     }
 
     /**
-     * Where in a token what its elector made of it ends; -1 if it was not made in a session. Written out, because every look at a lease asks: a
-     * regular expression took more than half of the time of a process that wants thousands.
+     * Returns the index at which a token's session suffix starts, or -1 if it has none. It is parsed by hand, because a
+     * regular expression took more than half of the CPU time of a process with thousands of leases.
      */
     private static int endOfBare(String token) {
         int in = token.lastIndexOf(IN);
@@ -82,13 +82,13 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
         return LeaseName.of("session/" + ttl.toMillis() + "/" + number);
     }
 
-    /** The name of the session's own lease. */
+    /** Returns the name of the session's own lease. */
     public LeaseName lease() {
         return lease(ttl, number);
     }
 
     /**
-     * An elector's claim, made in this session.
+     * Returns an elector's claim, made in this session.
      *
      * @param hold a number for each hold, never used twice by one process
      */
@@ -98,7 +98,7 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
     }
 
     /**
-     * How long this session will last if nobody does anything, by what was read of its lease.
+     * Returns the session's remaining time without further renewals, given the current state of its lease.
      *
      * @return zero if it has expired or is over
      */
@@ -108,7 +108,10 @@ public record Session(Duration ttl, int number, Epoch epoch, String token) {
         return holder == null || holder.token().equals(token) ? read.remaining() : Duration.ZERO;
     }
 
-    /** Whether this session can never be renewed again, by what was read of its lease. One that has merely expired can. */
+    /**
+     * Returns whether the session has ended for good, given the current state of its lease. A session that has only
+     * expired can still be renewed.
+     */
     boolean isOver(Lease read) {
         HolderId holder = read.holder();
         return holder == null

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /**
- * This process's claims on the leases that serve as sessions.
+ * Creates holder ids for session leases, and ends sessions that have expired.
  *
- * @param store where they are
- * @param holder the name of this process, for people who look at the store
- * @param random makes claims unlike any other; thread-safe
+ * @param store the store of the session leases
+ * @param holder this process's name, as shown in the store
+ * @param random generates unique tokens; must be thread-safe
  */
 record SessionClaims(LeaseStore store, String holder, RandomGenerator random) {
     HolderId next() {
@@ -22,9 +22,10 @@ record SessionClaims(LeaseStore store, String holder, RandomGenerator random) {
     }
 
     /**
-     * Ends a session that has expired, by taking its lease and giving it up: it can never be renewed again.
+     * Ends an expired session by acquiring and releasing its lease, so that it can never be renewed.
      *
-     * @return released if that was done; held if it goes on after all, or is another's by now
+     * @return {@code Released} on success; {@code Held} if the session was renewed or another process has taken its
+     *     lease
      */
     CompletionStage<LeaseAnswer> end(LeaseName session, Duration ttl) {
         HolderId claim = next();

@@ -11,10 +11,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's own session of one length: taken when it is first needed, renewed as often as somebody asks, replaced when it is lost.
+ * Maintains this process's {@link Session} for one TTL. It acquires the session on first use, renews it on demand, and
+ * replaces it if it is lost.
  *
- * <p>It is the first free one of a row of leases. So there are never many more of them than processes that use sessions at the same time, and
- * none has to be deleted.
+ * <p>Session leases are numbered, and a process takes the first free one. So their number stays close to the number of
+ * running processes, and none needs to be deleted.
  */
 final class SessionKeeper {
     private final LeaseStore store;
@@ -25,18 +26,18 @@ final class SessionKeeper {
     private final AtomicReference<Tenancy> tenancy;
 
     /**
-     * What it has.
+     * The current session and its holder id.
      *
-     * @param claim made for one session, and for no other after it
+     * @param claim the holder id, which is never reused for another session
      * @param session null until it is granted
      */
     private record Tenancy(HolderId claim, @Nullable Session session) {}
 
     /**
-     * Has no session yet.
+     * Creates a keeper without a session.
      *
      * @param ttl how long a session lasts: whole milliseconds
-     * @param window how long a renewal that has time waits for others
+     * @param window how long a renewal that is not urgent waits for others to join
      */
     SessionKeeper(SessionClaims claims, TimeSource time, Duration ttl, Duration window) {
         this.store = claims.store();
@@ -47,7 +48,7 @@ final class SessionKeeper {
         this.tenancy = new AtomicReference<>(new Tenancy(claims.next(), null));
     }
 
-    /** The session, which now lasts until at least a time to live from this call. */
+    /** Renews and returns the session, which then lasts at least one TTL from this call. */
     CompletionStage<Session> renewed(boolean isUrgent) {
         return rounds.ask(isUrgent);
     }
@@ -92,8 +93,8 @@ final class SessionKeeper {
     }
 
     /**
-     * Frees the sessions below this one whose holders have died without a word. Where expiry is a matter of observation, whoever comes next would
-     * have to wait to see it, and take another.
+     * Frees the expired sessions with a lower number. In a store such as Kubernetes, a new process must observe a lease
+     * for a TTL before it counts as expired, and would take a higher number instead.
      */
     private void tidy(int own) {
         for (int i = 0; i < own; i++) {

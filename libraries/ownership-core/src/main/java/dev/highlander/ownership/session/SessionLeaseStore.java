@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds thousands of leases for the cost of one, on a store where each renewal is a write, such as Kubernetes. Thread-safe;
- * never blocks.
+ * Wraps a store so that one renewal keeps all of a process's leases alive. Use it to hold thousands of leases in a
+ * store where each renewal is a write, such as Kubernetes. Thread-safe; never blocks.
  *
  * <pre>{@code
  * LeaseStore store = SessionLeaseStore.over(new KubernetesLeaseStore(client, options, time, clock), time, "pod-a");
@@ -35,41 +35,41 @@ import org.jspecify.annotations.Nullable;
  * <h2>The protocol</h2>
  *
  * <ol>
- * <li>Each process holds one lease of its own, its {@linkplain Session session}, and renews that whenever one of its electors
- * renews.
- * <li>Other leases are acquired with a claim that names the session, for {@value #LONG} times their TTL, so they are written
- * only every few minutes.
- * <li>A candidate that finds a lease held checks its session. If that has expired, the candidate ends it by acquiring the
- * session's lease, and then releases the wanted lease on the dead holder's behalf.
+ * <li>Each process holds one lease of its own, its {@linkplain Session session}, and renews that whenever one of its
+ *     electors renews.
+ * <li>Other leases are acquired with a claim that names the session, for {@value #LONG} times their TTL, so they are
+ *     written only every few minutes.
+ * <li>A candidate that finds a lease held checks its session. If that has expired, the candidate ends it by acquiring
+ *     the session's lease, and then releases the wanted lease on the dead holder's behalf.
  * <li>A process itself releases a lease that its elector has stopped renewing.
  * </ol>
  *
  * <h2>Why it is safe</h2>
  *
- * <p>An elector gets a grant or renewal only after a renewal of the session that was sent after its request. So the session
- * outlasts the elector's deadline. Nobody releases another process's lease before that session has been granted to somebody
- * else, after which the store refuses to renew it. Delayed requests are harmless: a late {@code acquire} puts a lease into an
- * ended session, where anybody may take it, and a late {@code release} names its holder and epoch.
+ * <p>An elector gets a grant or renewal only after a renewal of the session that was sent after its request. So the
+ * session outlasts the elector's deadline. Nobody releases another process's lease before that session has been granted
+ * to somebody else, after which the store refuses to renew it. Delayed requests are harmless: a late {@code acquire}
+ * puts a lease into an ended session, where anybody may take it, and a late {@code release} names its holder and epoch.
  *
  * <h2>Limits</h2>
  *
- * <p>All candidates for a lease should use sessions. Others are still excluded, but after a crash they wait {@value #LONG}
- * times the TTL.
+ * <p>All candidates for a lease should use sessions. Others are still excluded, but after a crash they wait
+ * {@value #LONG} times the TTL.
  *
- * <p>Losing a session loses all of its leases. That happens to a paused process, and after an {@link #advance} of one of its
- * leases by another process. Deleting a session's lease is data loss for all leases in it. If the store loses a lease but not
- * its session, the owner notices only at the next write, after up to 14 times the TTL. Until then only the fence protects the
- * target.
+ * <p>Losing a session loses all of its leases. That happens to a paused process, and after an {@link #advance} of one
+ * of its leases by another process. Deleting a session's lease is data loss for all leases in it. If the store loses a
+ * lease but not its session, the owner notices only at the next write, after up to 14 times the TTL. Until then only
+ * the fence protects the target.
  */
 public final class SessionLeaseStore implements LeaseStore {
-    /** How many times its TTL a lease is written to last. */
+    /** The factor by which a lease's duration in the underlying store exceeds its TTL. */
     static final int LONG = 20;
-    /** Everything that was held by the time of a first look may have been taken by others before the second. */
+    /** The limit of attempts to acquire a lease, which other processes may keep taking between two requests. */
     private static final int TRIES = 8;
     private static final Duration LONGEST_WINDOW = Duration.ofMillis(50);
-    /** A renewal may wait for so small a part of the TTL. */
+    /** A renewal waits for at most the TTL divided by this number. */
     private static final int WINDOWS = 100;
-    /** Nobody's name: a session that was dissolved is reserved for it. */
+    /** A name that no holder has. A revoked session is reserved for it, so that nobody can take it. */
     private static final String NOBODY = "-";
     private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
@@ -79,13 +79,13 @@ public final class SessionLeaseStore implements LeaseStore {
     private final Duration longestWindow;
     private final ConcurrentMap<Duration, SessionKeeper> own = new ConcurrentHashMap<>();
     private final Holds holds;
-    /** Looks at other processes' sessions. */
+    /** The shared reads of other processes' sessions. */
     private final ConcurrentMap<Session, Rounds<Duration>> looks = new ConcurrentHashMap<>();
     private final ConcurrentMap<LeaseName, Subscription> watched = new ConcurrentHashMap<>();
 
     /** Who holds a lease in a session. */
     private record Tenant(HolderId claim, Session session) {
-        /** That of a lease; null if nobody holds it, or not in a session. */
+        /** Returns the holder of a lease and its session, or null if the lease is free or is held without a session. */
         static @Nullable Tenant of(Lease lease) {
             HolderId claim = lease.holder();
             Session session = claim == null ? null : Session.of(claim);
@@ -216,7 +216,7 @@ public final class SessionLeaseStore implements LeaseStore {
         });
     }
 
-    /** Of what is held in a session that was renewed just now: renewed as well, or lost. */
+    /** Responds to a renewal once the session has been renewed, and extends the lease in the store if that is due. */
     private CompletionStage<LeaseAnswer> kept(Hold hold) {
         if (!holds.isToBeWritten(hold)) {
             return CompletableFuture.completedFuture(new LeaseAnswer.Renewed());
@@ -245,7 +245,7 @@ public final class SessionLeaseStore implements LeaseStore {
                 });
     }
 
-    /** The own session, which lasts from now on for at least a TTL. */
+    /** Renews and returns this process's session. */
     private CompletionStage<Session> renewed(Duration ttl, boolean isUrgent) {
         Duration length = Duration.ofMillis(Math.ceilDiv(ttl.toNanos(), 1_000_000));
         SessionKeeper keeper = own.computeIfAbsent(length,
@@ -261,7 +261,7 @@ public final class SessionLeaseStore implements LeaseStore {
         return share.compareTo(longestWindow) < 0 ? share : longestWindow;
     }
 
-    /** Gives back what no elector renews. Tried again with the next renewals if it fails. */
+    /** Releases a lease that no elector renews. After a failure, a later renewal tries again. */
     private void giveBack(Hold hold) {
         // Of a claim whose grant was never heard of, only the store knows the epoch.
         var ignored = store.read(hold.lease())
@@ -337,7 +337,7 @@ public final class SessionLeaseStore implements LeaseStore {
         });
     }
 
-    /** Whose lease is taken away must hear of it, though he renews nothing but his session. */
+    /** Raises a lease's epoch. Its holder must notice the loss, although it renews only its session. */
     private CompletionStage<LeaseAnswer> advance(LeaseRequest.Advance request) {
         return store.read(request.lease()).thenCompose(found -> {
             Tenant tenant = request.atLeast().isAfter(found.epoch()) ? Tenant.of(found) : null;
@@ -345,7 +345,7 @@ public final class SessionLeaseStore implements LeaseStore {
         }).thenCompose(ignored -> store.submit(request)).thenCompose(this::shown);
     }
 
-    /** Ends a session whose holder lives, and keeps it back from everybody until he cannot rely on it any more. */
+    /** Revokes the session of a live holder, and keeps it reserved until that holder's deadline has passed. */
     private CompletionStage<Void> dissolve(Session session) {
         return store.read(session.lease()).thenCompose(read -> {
             HolderId claim = read.holder();
@@ -377,7 +377,7 @@ public final class SessionLeaseStore implements LeaseStore {
         return store.read(lease).thenCompose(this::seen);
     }
 
-    /** A lease as it would look if it had been renewed by itself. */
+    /** Returns a lease as it would look without sessions. */
     private CompletionStage<Lease> seen(Lease lease) {
         Tenant tenant = Tenant.of(lease);
         if (tenant == null) {

@@ -1,5 +1,6 @@
 /**
- * Many leases for the cost of one renewal: {@link dev.highlander.ownership.session.SessionLeaseStore}.
+ * Sessions, which let one renewal keep many leases alive. See
+ * {@link dev.highlander.ownership.session.SessionLeaseStore}.
  */
 @NullMarked
 @Supported

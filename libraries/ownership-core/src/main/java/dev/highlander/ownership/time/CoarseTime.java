@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 /**
  * A time source that rounds timers up to a grid, so that a process with thousands of them wakes rarely. Thread-safe.
  *
- * <p>With a grain of 5 ms the timer thread wakes at most 200 times a second, and the requests of timers that fire together can
- * be batched.
+ * <p>With a grain of 5 ms the timer thread wakes at most 200 times a second, and the requests of timers that fire
+ * together can be batched.
  *
- * <p>A timer fires up to one grain late, and never early. One that is due within ten grains is exact. A cancelled timer keeps a
- * few bytes until it would have fired.
+ * <p>A timer fires up to one grain late, and never early. One that is due within ten grains is exact. A cancelled timer
+ * keeps a few bytes until it would have fired.
  */
 public final class CoarseTime implements TimeSource {
     private static final Logger log = LoggerFactory.getLogger(CoarseTime.class);
@@ -25,7 +25,10 @@ public final class CoarseTime implements TimeSource {
 
     private final TimeSource time;
     private final long grain;
-    /** What is due at each point of the grid; a list is only touched inside the map's own steps until it is taken out. */
+    /**
+     * The timers for each point of the grid. Until a list is removed, it is changed only within the map's atomic
+     * operations.
+     */
     private final ConcurrentMap<Long, List<Timer>> due = new ConcurrentHashMap<>();
 
     /**

@@ -5,11 +5,11 @@ import java.time.Duration;
 /**
  * A monotonic clock and the timers that run on it.
  *
- * <p>Only differences between two readings of the same source mean anything: the origin is arbitrary and differs between
- * machines and runs.
+ * <p>Only differences between two readings of the same source mean anything: the origin is arbitrary and differs
+ * between machines and runs.
  */
 public interface TimeSource {
-    /** The reading of the monotonic clock in nanoseconds since an arbitrary origin; never goes back. */
+    /** Returns the reading of the monotonic clock in nanoseconds since an arbitrary origin; never goes back. */
     long nanos();
 
     /**
@@ -21,7 +21,7 @@ public interface TimeSource {
      */
     Cancellable after(Duration delay, Runnable action);
 
-    /** How long ago {@code earlier}, a reading of this source, was. */
+    /** Returns the time that has passed since an earlier reading of {@link #nanos}. */
     default Duration since(long earlier) {
         return Duration.ofNanos(nanos() - earlier);
     }
@@ -29,7 +29,7 @@ public interface TimeSource {
     /** A timer that can be cancelled. */
     @FunctionalInterface
     interface Cancellable {
-        /** Cancels the action, unless it has started. Idempotent. */
+        /** Cancels the action, unless it has already started. Idempotent. */
         void cancel();
     }
 }

@@ -1,6 +1,6 @@
 /**
- * A monotonic clock with timers. {@link dev.highlander.ownership.time.TimeSource} is injected wherever a decision depends on time, so that
- * tests and the simulator can control it.
+ * A monotonic clock with timers. {@link dev.highlander.ownership.time.TimeSource} is injected wherever a decision
+ * depends on time, so that tests and the simulator can control it.
  */
 @NullMarked
 @Supported

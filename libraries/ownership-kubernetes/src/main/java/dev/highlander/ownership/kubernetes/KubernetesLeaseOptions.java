@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
  *
  * @param namespace an existing namespace for the Leases
  * @param labels set on a Lease when it is created; none by default
- * @param requestTimeout the timeout of a lease operation with its retries, and of a list: 10 ms to 5 min, 5 s by default
- * @param inFlight the maximum number of concurrent operations, counted separately for candidates and for holders: 1 to 1024, 64
- *            by default
+ * @param requestTimeout the timeout of a lease operation with its retries, and of a list: 10 ms to 5 min, 5 s by
+ *     default
+ * @param inFlight the maximum number of concurrent operations, counted separately for candidates and for holders: 1 to
+ *     1024, 64 by default
  */
 public record KubernetesLeaseOptions(String namespace, Map<String, String> labels, Duration requestTimeout,
         int inFlight) {
@@ -44,22 +45,22 @@ public record KubernetesLeaseOptions(String namespace, Map<String, String> label
         }
     }
 
-    /** The defaults in this namespace. */
+    /** Returns the defaults in this namespace. */
     public static KubernetesLeaseOptions in(String namespace) {
         return new KubernetesLeaseOptions(namespace, Map.of(), Duration.ofSeconds(5), 64);
     }
 
-    /** A copy with these labels on Leases that are created. */
+    /** Returns a copy with these labels on Leases that are created. */
     public KubernetesLeaseOptions withLabels(Map<String, String> other) {
         return new KubernetesLeaseOptions(namespace, other, requestTimeout, inFlight);
     }
 
-    /** A copy with another request timeout. */
+    /** Returns a copy with another request timeout. */
     public KubernetesLeaseOptions withRequestTimeout(Duration other) {
         return new KubernetesLeaseOptions(namespace, labels, other, inFlight);
     }
 
-    /** A copy with another limit of concurrent operations. */
+    /** Returns a copy with another limit of concurrent operations. */
     public KubernetesLeaseOptions withInFlight(int other) {
         return new KubernetesLeaseOptions(namespace, labels, requestTimeout, other);
     }

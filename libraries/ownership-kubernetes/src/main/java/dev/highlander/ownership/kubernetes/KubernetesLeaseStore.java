@@ -34,7 +34,15 @@ import org.jspecify.annotations.Nullable;
  * Stores leases as {@code coordination.k8s.io/v1} Lease objects in one namespace. The format is that of client-go's
  * leader election, so a Highlander candidate and a client-go one (controller-runtime, kube-controller-manager, …)
  * exclude each other on the same object.
+ *
+ * <pre>{@code
+ * var options = KubernetesLeaseOptions.in("default");
+ * Highlander highlander = Highlander.builder()
+ *         .open(time -> new KubernetesLeaseStore(client, options, time, InstantSource.system()));
+ * }</pre>
+ *
  * <h2>The protocol</h2>
+ *
  * <ol>
  * <li>Each request reads the object and updates it with a {@code resourceVersion} precondition, retrying on a conflict.
  *     Requests are therefore atomic, and preserve fields that others have set.
@@ -50,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <li>The object's timestamps are never compared with a clock. An observer considers a lease expired once the record
  *     has been unchanged for the lease's duration since the observer first received it, by its own monotonic clock.
  * </ol>
+ *
  * <h2>Why it is safe</h2>
  *
  * <p>The observer's clock serves as the store's clock of the {@link LeaseStore} contract. Suppose that a holder sends a
@@ -67,6 +76,7 @@ import org.jspecify.annotations.Nullable;
  * whatever the wall clock does, since a no-op update would not even change the {@code resourceVersion}. Claims are
  * never reused. A recreated object has a new UID. client-go's observers count in the same way, using
  * {@code leaseDurationSeconds}, which is {@code ttl} rounded up.
+ *
  * <h2>Limits</h2>
  *
  * <p>Deleting a Lease object resets its epoch, like data loss in any store. An elector that knows a higher epoch,
@@ -77,7 +87,10 @@ import org.jspecify.annotations.Nullable;
  * block the caller. The store does not close the client.
  */
 public final class KubernetesLeaseStore implements LeaseStore {
-    /** Each try but the first follows somebody else's success, so this many are a storm that had better pass. */
+    /**
+     * The limit of attempts after conflicts. Each conflict is another client's successful write, so reaching it means
+     * heavy contention.
+     */
     private static final int TRIES = 24;
 
     private final KubernetesLeaseOptions options;
@@ -88,7 +101,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
     private final Wakers wakers = new Wakers();
     private final Sightings sightings;
     private final ExecutorService threads;
-    /** For those who have a lease: thousands who want one must not make them late. */
+    /** Holders have their own threads, so that thousands of candidates cannot delay a renewal. */
     private final ExecutorService holdersThreads;
     private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
 
@@ -119,14 +132,14 @@ public final class KubernetesLeaseStore implements LeaseStore {
         this.holdersThreads = LibraryThreads.bounded("lease-holder-step", options.inFlight());
     }
 
-    /** Whether the latest request reached the API server; true before the first. Sends no request. */
+    /** Returns whether the latest request reached the API server; true before the first. Sends no request. */
     public boolean isConnected() {
         return isAnswered && !closed;
     }
 
     /**
-     * The name of a lease's object: the lease's own name if it is a valid object name, and otherwise a readable form
-     * with a hash.
+     * Returns the name of a lease's object: the lease's own name if it is a valid object name, and otherwise a readable
+     * form with a hash.
      */
     public static String objectName(LeaseName lease) {
         return ObjectNames.of(lease);
@@ -175,7 +188,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
 
     // ---- Steps
 
-    /** The steps of one batch: those on one lease one after the other, the rest side by side. */
+    /** Executes one batch. Requests on the same lease run in order, and those on different leases concurrently. */
     private final class Batch {
         private final List<LeaseRequest> requests;
         private final CompletableFuture<List<LeaseAnswer>> result = new CompletableFuture<>();
@@ -333,7 +346,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
         return left;
     }
 
-    /** What this observer knows of a lease without asking, null if nothing; for tests. */
+    /** Returns what this observer knows of a lease without asking, null if nothing; for tests. */
     @Nullable
     LeaseObject known(LeaseName lease) {
         Sightings.Sighting sighting = sightings.get(ObjectNames.of(lease));
@@ -342,7 +355,10 @@ public final class KubernetesLeaseStore implements LeaseStore {
 
     // ---- The watch
 
-    /** Brings the watch in line with the subscriptions: none for none, one object's for one, else the namespace's, which then stays. */
+    /**
+     * Starts or stops the watch to match the subscriptions. It watches a single object if that is enough. Otherwise it
+     * watches the namespace, until no subscription is left.
+     */
     private void follow() {
         lock.lock();
         try {
@@ -369,7 +385,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
         }
     }
 
-    /** Turns what the watch sees into sightings, whose news wake those who wait. */
+    /** Passes watch events to the cache, which notifies the waiting candidates. */
     private final class Observer implements LeaseWatch.Sink {
         @Override
         public void listed(List<LeaseObject> objects, boolean afterGap) {

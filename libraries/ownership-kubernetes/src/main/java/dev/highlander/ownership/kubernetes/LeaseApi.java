@@ -22,15 +22,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests about Lease objects of one namespace, over a Kubernetes client's connections and with its credentials.
+ * Sends HTTP requests for the Lease objects of one namespace, with a Kubernetes client's connections and credentials.
  *
- * <p>Each blocks its thread until answered, failed or out of time. An answer that decides something is a return value; whatever
- * leaves the outcome open, or needs somebody's help, is a {@link LeaseStoreException} that says what was asked of what.
+ * <p>Each method blocks until the response or a timeout. Expected outcomes, such as a conflict, are return values. If
+ * the outcome is unknown or needs an operator's help, the method throws a {@link LeaseStoreException} that describes
+ * the request.
  */
 final class LeaseApi {
     private static final String JSON = "application/json";
     private static final String FIELD_MANAGER = "?fieldManager=highlander";
-    /** As client-go's pager. */
+    /** The page size of a list, as in client-go. */
     private static final int PAGE = 500;
     private static final int LONGEST_DETAIL = 500;
 
@@ -63,7 +64,7 @@ final class LeaseApi {
         return http;
     }
 
-    /** Reads one; null if there is none. */
+    /** Reads a Lease, or returns null if it does not exist. */
     @Nullable
     LeaseObject get(String name, Duration timeout) throws InterruptedException {
         HttpResponse<byte[]> answer = send("get", name, request(collection + "/" + name), timeout);
@@ -74,7 +75,7 @@ final class LeaseApi {
         };
     }
 
-    /** Creates it; null if there is one by now. */
+    /** Creates a Lease, or returns null if it already exists. */
     @Nullable
     LeaseObject create(LeaseObject object, Duration timeout) throws InterruptedException {
         String name = object.name();
@@ -92,9 +93,10 @@ final class LeaseApi {
     }
 
     /**
-     * Replaces it, if it is still the object (uid) and the version that it was made from; null if it is not, or is gone.
+     * Updates a Lease if its UID and resourceVersion are unchanged. Returns null after a conflict, or if it was
+     * deleted.
      *
-     * <p>The uid matters: Kubernetes lets a PUT create a Lease, but not one that claims to be an older object.
+     * <p>Without the UID, Kubernetes would let the PUT recreate a deleted Lease.
      */
     @Nullable
     LeaseObject update(LeaseObject object, Duration timeout) throws InterruptedException {
@@ -108,7 +110,7 @@ final class LeaseApi {
         };
     }
 
-    /** Reads all of the namespace, or only the one of that name. */
+    /** Lists the namespace's Leases, or only the named one. */
     Listed list(@Nullable String only, Duration timeout) throws InterruptedException, ExpiredException {
         List<LeaseObject> objects = new ArrayList<>();
         String next = "";

@@ -13,13 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Lease object as read, or as it shall be written. Immutable: the tree is never changed, {@link Draft} copies it.
+ * An immutable Kubernetes Lease object. Use a {@link Draft} to make a modified copy.
  *
- * <p>It is kept as the JSON it came as, so whatever others put there (annotations, owner references, {@code strategy}, fields of later
- * versions) goes back as it was. Only {@code managedFields} are dropped: they are most of the bytes, and a server that gets none keeps its own.
+ * <p>It keeps the original JSON, so an update preserves fields that others have set, such as annotations, owner
+ * references and {@code strategy}. Only {@code managedFields} is dropped: it is large, and the server keeps its own
+ * copy if an update omits it.
  *
- * <p>Annotations of ours describe the spec as we wrote it. Others change the spec and carry the annotations along, so those that matter
- * name the epoch they belong to, and count for that one only.
+ * <p>Other clients may change the spec and leave our annotations in place. So each annotation that affects a decision
+ * names its epoch, and is ignored for any other epoch.
  */
 final class LeaseObject {
     /** client-go's usual LeaseDuration, for a holder that wrote none. */
@@ -28,7 +29,7 @@ final class LeaseObject {
     private static final String PREFIX = "highlander.plexobject.io/";
     /** The lease's name, which the object's name may only resemble. */
     private static final String NAME = PREFIX + "lease-name";
-    /** The epoch of our last writing, to which the other annotations belong. */
+    /** The epoch that Highlander last wrote. The other annotations apply only to that epoch. */
     private static final String EPOCH = PREFIX + "lease-epoch";
     /** What is added to {@code leaseTransitions + 1}, if the epoch has outgrown that field. */
     private static final String BASE = PREFIX + "lease-epoch-base";
@@ -51,7 +52,7 @@ final class LeaseObject {
         this.annotations = metadata.path("annotations");
     }
 
-    /** The object that was read. The tree is this object's from now on. */
+    /** Wraps JSON from the API server. The caller must not use the tree afterwards. */
     static LeaseObject read(ObjectNode json) {
         if (json.get("metadata") instanceof ObjectNode metadata) {
             metadata.remove("managedFields");
@@ -59,7 +60,7 @@ final class LeaseObject {
         return new LeaseObject(json);
     }
 
-    /** One that does not exist yet, held by nobody. */
+    /** Returns a new, free Lease that has not been stored yet. */
     static LeaseObject create(LeaseName lease, String namespace, Map<String, String> labels) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("apiVersion", "coordination.k8s.io/v1").put("kind", "Lease");

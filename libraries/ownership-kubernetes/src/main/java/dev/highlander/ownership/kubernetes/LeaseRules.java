@@ -12,18 +12,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a step means for a Lease object, as a pure function: a request, the object as it was read, and for how long this observer has seen
- * it unchanged go in; an answer comes out, or an object to be written first, on the condition that nobody wrote in between.
+ * Decides how a lease request changes a Kubernetes Lease object. It does no I/O.
  *
- * <p>The rules are those of {@link dev.highlander.ownership.LeaseTable}; where its row has an instant, here is the age of an observation.
+ * <p>The inputs are the request, the object, and how long this process has seen the object unchanged. The result is
+ * either a response, or an update that must first succeed without a conflict. The rules are those of
+ * {@link dev.highlander.ownership.LeaseTable}, except that a lease expires by that observed age instead of at a stored
+ * time.
  */
 final class LeaseRules {
-    /** What is to be done. */
+    /** The result of applying a request. */
     sealed interface Decision {
-        /** Nothing; the answer holds of the object as it was read. */
+        /** Respond without changing the object. */
         record Say(LeaseAnswer answer) implements Decision {}
 
-        /** Write it; when that has succeeded, the answer holds. */
+        /** Write the object, and respond once that has succeeded. */
         record Write(LeaseObject object, LeaseAnswer answer) implements Decision {}
     }
 
@@ -36,12 +38,12 @@ final class LeaseRules {
     }
 
     /**
-     * Decides.
+     * Decides how to handle a request.
      *
-     * @param request the step
+     * @param request the lease request
      * @param seen the object; null if there is none
      * @param age for how long this observer has known the object's present record, by its own monotonic clock
-     * @param wall what the wall clock shows, to be written down and for nothing else
+     * @param wall the wall-clock time, which is written to the object but decides nothing
      */
     Decision decide(LeaseRequest request, @Nullable LeaseObject seen, Duration age, Instant wall) {
         return switch (request) {

@@ -10,21 +10,22 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a Lease's times and durations are written. Nobody compares them with a clock; what counts is that each renewal can be <em>seen</em>.
+ * Chooses the timestamps and the duration that are written to a Lease object. Candidates never compare the timestamps
+ * with a clock, but each renewal must visibly change them.
  *
- * <p>Our observers compare a record's text. client-go's compare it after its times were cut to whole seconds (its record holds
- * {@code metav1.Time}), so two renewals within one second look like one to it. Hence each renewal moves to another second, and where a short
- * time to live makes renewals come faster than that, the duration that others see is longer by that second.
+ * <p>client-go truncates timestamps to whole seconds ({@code metav1.Time}), so it would miss a second renewal within
+ * the same second. Each renewal therefore moves the timestamp to another second. If a short TTL makes renewals more
+ * frequent than that, the written duration is one second longer.
  */
 final class LeaseTimes {
-    /** Below this, a third of it is about a second: renewals come faster than client-go can tell apart. */
+    /** With a TTL below this, renewals come about once a second or faster, and client-go cannot tell them apart. */
     private static final Duration SHORT = Duration.ofSeconds(4);
     private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'")
             .withZone(ZoneOffset.UTC);
 
     private LeaseTimes() {}
 
-    /** The whole seconds that say this time to live to others: rounded up, at least 1. */
+    /** Converts a TTL to {@code leaseDurationSeconds}. It is rounded up, and a short TTL gets an extra second. */
     static int seconds(Duration ttl) {
         long up = ttl.getSeconds() + (ttl.getNano() > 0 ? 1 : 0) + (ttl.compareTo(SHORT) < 0 ? 1 : 0);
         return (int) Math.min(up, Integer.MAX_VALUE);
@@ -36,8 +37,8 @@ final class LeaseTimes {
     }
 
     /**
-     * What a renewal shows as its time: the wall clock's, but later than the one before, also if the clock went back; in another second unless
-     * the time to live is short.
+     * Returns the {@code renewTime} of a renewal. It follows the wall clock, but is always later than the previous one.
+     * Unless the TTL is short, it is also in another second.
      */
     static String renewal(@Nullable String before, Instant wall, Duration ttl) {
         Instant now = wall.truncatedTo(ChronoUnit.MICROS);

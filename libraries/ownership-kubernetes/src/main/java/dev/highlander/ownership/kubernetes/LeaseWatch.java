@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One watch of a namespace's leases, or of a single lease: lists, watches from there, watches on when a watch ends in peace, and lists anew
- * when it was lost or the server has forgotten where it stood. Tries for ever, on a thread of its own; closing it interrupts that.
+ * Watches one Lease object, or all in a namespace, on its own thread. It lists the objects and then watches for
+ * changes. It resumes a watch that ends normally, and lists again after an error or an expired resourceVersion. It
+ * retries until it is closed.
  */
 final class LeaseWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
@@ -31,12 +32,15 @@ final class LeaseWatch implements AutoCloseable {
     private static final long OVERTIME_SECONDS = 10;
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofMillis(100),
             Duration.ofSeconds(10));
-    /** No Lease is as large by far. */
+    /** The size limit of a watch event, far above that of any Lease. */
     private static final int LONGEST_LINE = 4 << 20;
 
-    /** Who is told what the watch sees. Called on threads of the watch; must not block. */
+    /** Receives the watch's events, on its threads. It must not block. */
     interface Sink {
-        /** All objects there are. After a gap, whoever waits has to look for himself. */
+        /**
+         * Receives the result of a list. After a gap, events may have been missed, so candidates must check their
+         * leases.
+         */
         void listed(List<LeaseObject> objects, boolean afterGap);
 
         void seen(LeaseObject object);
@@ -58,7 +62,7 @@ final class LeaseWatch implements AutoCloseable {
     private int failures;
 
     /**
-     * Begins.
+     * Starts the watch.
      *
      * @param only the name of the only object of interest; null for all of the namespace
      * @param timeout how long a list may take, and the beginning of a watch
@@ -124,7 +128,10 @@ final class LeaseWatch implements AutoCloseable {
         }
     }
 
-    /** Where only watching is refused, each further try has listed, which tells the news as well: nobody has to look for himself. */
+    /**
+     * Handles a failed watch. If only watching is forbidden, each retry's list already delivers the changes, so that
+     * counts as no gap.
+     */
     private void lost(LeaseStoreException failure) throws InterruptedException {
         resourceVersion = null;
         gap = gap || isGranted || !isListed;
@@ -192,7 +199,7 @@ final class LeaseWatch implements AutoCloseable {
         }
     }
 
-    /** Waits before the next try, the longer the more tries in a row were in vain. */
+    /** Waits before the next attempt, with exponential backoff. */
     private void rest() throws InterruptedException {
         Thread.sleep(BACKOFF.jittered(failures, ThreadLocalRandom.current()));
     }
@@ -224,7 +231,7 @@ final class LeaseWatch implements AutoCloseable {
         resourceVersion = object.resourceVersion();
     }
 
-    /** What comes over a watch: events if it was granted, else why not. */
+    /** Reads a watch's response, which is either a stream of events or an error. */
     private final class Incoming implements AsyncBody.Consumer<List<ByteBuffer>> {
         /** Complete when nothing more comes. */
         final CompletableFuture<Void> ended = new CompletableFuture<>();

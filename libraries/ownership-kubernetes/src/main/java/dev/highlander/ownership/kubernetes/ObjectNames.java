@@ -9,12 +9,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What a lease's object is called.
+ * Maps the name of a lease to the name of its Kubernetes object.
  *
- * <p>A name that Kubernetes accepts (an RFC 1123 subdomain) is kept, so that others' Leases can be shared. Any other is made readable and
- * gets a hash of the original: {@code highlander-leader-lock:default} becomes {@code highlander-leader-lock-default-} and 16 hexadecimal digits.
- * A name that only looks as if it had such a hash gets one as well, so no kept name equals a made one, and two made ones are equal only if
- * 64 bits of SHA-256 are; the original name in an annotation of the object tells that.
+ * <p>A valid object name (an RFC 1123 subdomain) is used unchanged, so that other programs' Leases can be shared. Any
+ * other name is sanitized and gets a hash suffix. For example, {@code highlander-leader-lock:default} becomes
+ * {@code highlander-leader-lock-default-} followed by 16 hexadecimal digits.
+ *
+ * <p>A valid name that already ends like that also gets a suffix. So two names collide only if 64 bits of their SHA-256
+ * hashes do, and an annotation with the original name reveals such a collision.
  */
 final class ObjectNames {
     private static final int LONGEST = 253;

@@ -10,10 +10,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this observer knows of each Lease object, and since when.
+ * Caches each Lease object, with the time at which this process first saw its current state. A lease has expired once
+ * that state is older than its duration.
  *
- * <p>An object is noted only <em>after</em> it was received, at a reading of this observer's own monotonic clock: so a record was there at the
- * server before the instant that is noted for it, never after. Thread-safe.
+ * <p>The time is read from the local monotonic clock <em>after</em> the object is received, so the age is never
+ * overestimated. Thread-safe.
  */
 final class Sightings {
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
@@ -31,9 +32,9 @@ final class Sightings {
     private final ConcurrentMap<String, Sighting> sightings = new ConcurrentHashMap<>();
 
     /**
-     * Knows nothing yet.
+     * Creates an empty cache.
      *
-     * @param freed told the name of an object that is found to be free and was not before
+     * @param freed called with an object's name when its lease becomes free
      */
     Sightings(TimeSource time, Consumer<String> freed) {
         this.time = time;
@@ -93,8 +94,8 @@ final class Sightings {
     }
 
     /**
-     * Versions are opaque but for being equal; those of every known server are growing numbers, and if they are not, an older object merely
-     * replaces a newer one, is seen anew, and lets the lease last longer.
+     * Compares resourceVersions as numbers, as every known server allows. If they are not numbers, an older object may
+     * replace a newer one, which only makes the lease last longer.
      */
     private static boolean isOlder(LeaseObject received, LeaseObject known) {
         String ours = received.resourceVersion();

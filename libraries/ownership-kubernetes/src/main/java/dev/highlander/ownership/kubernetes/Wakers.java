@@ -11,11 +11,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who waits for which lease, by the name of its object. Thread-safe; listeners are called without a lock. */
+/**
+ * Keeps the listeners that wait for a lease to become free, by the name of its Kubernetes object. Thread-safe;
+ * listeners are called without a lock.
+ */
 final class Wakers {
     private static final Logger LOG = LoggerFactory.getLogger(Wakers.class);
 
-    /** One subscription; its identity is what ends it. */
+    /** One subscription. It is compared by identity, so the same listener can subscribe twice. */
     static final class Waker {
         private final Map<String, LeaseName> leases;
         private final Consumer<LeaseName> listener;

@@ -1,5 +1,6 @@
 /**
- * Leases as Kubernetes Lease objects, compatible with client-go: {@link dev.highlander.ownership.kubernetes.KubernetesLeaseStore}.
+ * The lease store that uses Kubernetes Lease objects, and is compatible with client-go. See
+ * {@link dev.highlander.ownership.kubernetes.KubernetesLeaseStore}.
  */
 @NullMarked
 @Supported

@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The SQL of the table {@code highlander_leases}. Each statement commits by itself, so a paused client holds no lock. */
+/**
+ * The SQL of the table {@code highlander_leases}. Each statement commits by itself, so a paused client holds no lock.
+ */
 final class LeaseRows {
     /** The second key lets a transaction lock an epoch without locking the row, which renewals write. */
     static final String DEFINITION = """

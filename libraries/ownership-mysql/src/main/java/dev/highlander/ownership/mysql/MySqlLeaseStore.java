@@ -32,14 +32,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases in the table {@code highlander_leases} of a MySQL 8 or MariaDB 10.6 database or later, which the store creates if it is missing.
+ * A lease store in MySQL 8 or MariaDB 10.6, or later versions. It uses the table {@code highlander_leases}, and creates
+ * it if it is missing.
  *
- * <p>Leases expire by the server's clock. Candidates poll for a release twice a second, and a crashed holder's leases end when they expire.
- * Epochs are as durable as the server's commits. All clients must write to one server; when its {@code server_id} changes,
- * nothing is granted for one TTL.
+ * <pre>{@code
+ * Highlander highlander = Highlander.builder().open(time -> MySqlLeaseStore.open(dataSource, time));
+ * }</pre>
  *
- * <p>The store opens at once and connects when it is first used. It keeps up to two connections, so that a renewal never waits behind the
- * application. Thread-safe.
+ * <p>Leases expire by the server's clock. Candidates poll for a release twice a second, and a crashed holder's leases
+ * end when they expire. Epochs are as durable as the server's commits. All clients must write to one server; when its
+ * {@code server_id} changes, nothing is granted for one TTL.
+ *
+ * <p>The store opens at once and connects when it is first used. It keeps up to two connections, so that a renewal
+ * never waits behind the application. Thread-safe.
  */
 public final class MySqlLeaseStore implements JdbcLeaseStore {
     private static final Logger log = LoggerFactory.getLogger(MySqlLeaseStore.class);
@@ -50,7 +55,10 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private static final int ACCESS_DENIED = 1142;
     /** Each statement is its own transaction, so any level would do; but a binary log in STATEMENT format refuses writes at lower ones. */
     private static final int ISOLATION = Connection.TRANSACTION_REPEATABLE_READ;
-    /** How often an idle store asks, so that its next lock need not wait for a failover of long ago. */
+    /**
+     * How often an idle store contacts the server. It then notices a failover early, and the wait is over before its
+     * next lock.
+     */
     private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
     private final @Nullable DataSource source;
@@ -84,14 +92,17 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     /**
      * Opens a store in the default database of the application's data source.
      *
-     * @param dataSource is not closed with the store
-     * @param time for timeouts and polling; outlives the store
+     * @param dataSource the application's data source, which the caller closes
+     * @param time the clock for timeouts and polling, which must outlive the store
      */
     public static MySqlLeaseStore open(DataSource dataSource, TimeSource time) {
         return open(dataSource, FailoverWait.restartWaitByDefault(), time);
     }
 
-    /** As {@link #open(DataSource, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    /**
+     * Like {@link #open(DataSource, TimeSource)}, with or without the
+     * {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}.
+     */
     public static MySqlLeaseStore open(DataSource dataSource, boolean restartWait, TimeSource time) {
         return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION),
                 restartWait, time);
@@ -100,14 +111,17 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     /**
      * Opens a store at a JDBC URL, such as {@code jdbc:mariadb://db/shop?user=app&password=secret}.
      *
-     * @param time for timeouts and polling; outlives the store
+     * @param time the clock for timeouts and polling, which must outlive the store
      * @throws IllegalArgumentException if no driver on the class path accepts the URL
      */
     public static MySqlLeaseStore open(String url, TimeSource time) {
         return open(url, FailoverWait.restartWaitByDefault(), time);
     }
 
-    /** As {@link #open(String, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    /**
+     * Like {@link #open(String, TimeSource)}, with or without the
+     * {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}.
+     */
     public static MySqlLeaseStore open(String url, boolean restartWait, TimeSource time) {
         return open(url, new Properties(), restartWait, time);
     }
@@ -115,14 +129,17 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     /**
      * Opens a store at a JDBC URL, with a login that is not part of it.
      *
-     * @param time for timeouts and polling; outlives the store
+     * @param time the clock for timeouts and polling, which must outlive the store
      * @throws IllegalArgumentException if no driver on the class path accepts the URL
      */
     public static MySqlLeaseStore open(String url, String user, String password, TimeSource time) {
         return open(url, user, password, FailoverWait.restartWaitByDefault(), time);
     }
 
-    /** As {@link #open(String, String, String, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    /**
+     * Like {@link #open(String, String, String, TimeSource)}, with or without the
+     * {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}.
+     */
     public static MySqlLeaseStore open(String url, String user, String password, boolean restartWait, TimeSource time) {
         Properties login = new Properties();
         login.setProperty("user", user);
@@ -160,12 +177,15 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         }
     }
 
-    /** The statement that creates the table, for your own migrations if the application's user may not. */
+    /**
+     * Returns the statement that creates the table. Add it to your own migrations if the application's user may not
+     * create tables.
+     */
     public static String tableDefinition() {
         return LeaseRows.DEFINITION;
     }
 
-    /** Whether the latest request succeeded. Does not ask the server. */
+    /** Returns whether the latest request succeeded. Does not ask the server. */
     public boolean isConnected() {
         return connected;
     }

@@ -17,11 +17,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Carries out a batch by the rules of {@link LeaseTable}.
+ * Executes a batch of lease requests with optimistic locking, by the rules of {@link LeaseTable}.
  *
  * <ol>
- * <li>Read the rows and the server's clock in one statement. That instant is after the holder sent its request, so the lease outlasts the
- * holder's deadline.
+ * <li>Read the rows and the server's clock in one statement. That instant is after the holder sent its request, so the
+ *     lease outlasts the holder's deadline.
  * <li>Apply the requests to a copy, except those that have to wait after a failover.
  * <li>Write each changed row if its version is still the one that was read; otherwise start again for that lease.
  * </ol>

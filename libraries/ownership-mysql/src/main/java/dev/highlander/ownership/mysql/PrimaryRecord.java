@@ -17,11 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices a failover. One row has the {@code server_id} of the server that was written to last as its epoch, and the time of the change as
- * its expiry. A promoted replica has that row with another server's id, or lacks it if it lagged from the start.
+ * Detects that the database has failed over to another server.
  *
- * <p>On a server that has started without the row, the row gets the time of that start, and is reserved for {@code store-restart}.
- * Thread-safe.
+ * <p>A special row stores the {@code server_id} of the last known primary in its epoch column, and the time of the last
+ * change in its expiry column. On a promoted replica, that row has another server's id, or is missing if the replica
+ * never received it.
+ *
+ * <p>If a server has started without the row, the row is created with the server's start time, and is reserved for
+ * {@code store-restart}. Thread-safe.
  */
 final class PrimaryRecord {
     static final LeaseName NAME = LeaseName.of("highlander:primary");

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of settings with which a crash loses commits, so that an epoch is issued twice. */
+/** Logs a warning if the server's settings let a crash lose commits, because an epoch could then be issued twice. */
 final class ServerAdvice {
     private static final Logger log = LoggerFactory.getLogger(ServerAdvice.class);
 

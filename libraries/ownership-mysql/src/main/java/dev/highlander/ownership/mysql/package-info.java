@@ -1,4 +1,7 @@
-/** Leases in MySQL or MariaDB: {@link dev.highlander.ownership.mysql.MySqlLeaseStore}. The application brings the JDBC driver. */
+/**
+ * The lease store for MySQL or MariaDB: {@link dev.highlander.ownership.mysql.MySqlLeaseStore}. The application brings
+ * the JDBC driver.
+ */
 @NullMarked
 @Supported
 package dev.highlander.ownership.mysql;

@@ -8,7 +8,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 
-/** What differs between a store with its own connections and one on the application's data source. Thread-safe. */
+/**
+ * The way in which a {@link PostgresLeaseStore} gets connections and learns of released leases. {@link SessionBackend}
+ * connects to a URL, and {@link DataSourceBackend} uses the application's data source. Thread-safe.
+ */
 interface Backend {
     /** Told whether the database can be reached. */
     interface Status {
@@ -30,10 +33,10 @@ interface Backend {
     List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
             throws SQLException;
 
-    /** Takes note of the answer to an attempt on a lease that this process has subscribed to. */
+    /** Records the response to an acquisition of a lease that this process has subscribed to. */
     void attempted(LeaseName lease, LeaseCall.Found found);
 
-    /** Nobody here waits for the lease any more. */
+    /** Records that this process no longer waits for a lease. */
     void forget(LeaseName lease);
 
     /** Ends the background work, without waiting. */

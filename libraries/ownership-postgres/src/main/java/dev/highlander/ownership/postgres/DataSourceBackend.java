@@ -22,8 +22,10 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works on the application's data source, through {@link StoreConnections}. It neither listens nor has a session, since the connections
- * may pass a pooler or belong to a pool, which closes them whenever it likes. It polls the leases that somebody here waits for.
+ * The {@link Backend} of a store that uses the application's data source, through {@link StoreConnections}.
+ *
+ * <p>Such connections may go through a pooler, or be closed by their pool at any time. So this backend cannot use
+ * {@code LISTEN} or a long-lived session. Instead it polls the leases that this process is waiting for.
  */
 final class DataSourceBackend implements Backend {
     private final LeaseDatabase database;

@@ -8,7 +8,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 
-/** The SQL for {@link EphemeralLeases}. */
+/** The SQL statements that create and delete the rows of {@linkplain EphemeralLeases ephemeral leases}. */
 final class EphemeralRows {
     private EphemeralRows() {}
 

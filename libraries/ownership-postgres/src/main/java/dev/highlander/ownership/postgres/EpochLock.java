@@ -8,7 +8,10 @@ import java.sql.SQLException;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
-/** Locks a lease's row of {@code leader_epochs} in an application's transaction. Only a new epoch writes that row, so renewals go on. */
+/**
+ * Prevents a change of owner until an application's transaction ends, by locking the lease's row in
+ * {@code leader_epochs}. Renewals do not write that row, so they are not blocked.
+ */
 final class EpochLock {
     private static final String SERIALIZATION_FAILURE = "40001";
 

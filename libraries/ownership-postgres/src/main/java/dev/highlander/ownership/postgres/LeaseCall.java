@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A batch as one call of the database's function, and back. */
+/**
+ * Executes a batch of lease requests as one call of a database function, and converts the resulting rows to responses.
+ */
 final class LeaseCall {
     private static final int PARTS = 7;
     private static final int LONGEST_NAME = 253;
@@ -37,10 +39,10 @@ final class LeaseCall {
     }
 
     /**
-     * One answer.
+     * The result of one request.
      *
-     * @param answer what was found
-     * @param session the session recorded with who holds the lease; null if there is none
+     * @param answer the response
+     * @param session the holder's session; null if there is none
      */
     record Found(LeaseAnswer answer, @Nullable Long session) {}
 
@@ -52,10 +54,10 @@ final class LeaseCall {
     record Caller(@Nullable Long id, SeenEpochs seen) {}
 
     /**
-     * Carries out steps in order, blocking.
+     * Executes requests in order, blocking.
      *
      * @param connection in auto-commit mode
-     * @param longest after which time the statement is given up; a little later the connection is, too
+     * @param longest the timeout of the connection; the statement times out a little earlier
      * @param caller null for a store without sessions
      */
     List<Found> carryOut(Connection connection, List<LeaseRequest> steps, Duration longest, @Nullable Caller caller)
@@ -202,7 +204,7 @@ final class LeaseCall {
                 Duration.ofNanos(Math.multiplyExact(row.getLong("o_remaining"), 1000L)));
     }
 
-    /** Who holds it; for another program's row, whose name follows rules of its own, in the form that ours has. */
+    /** Returns a row's holder. A name that another program has written is converted to a valid holder name. */
     private static HolderId holder(String name, @Nullable String token) {
         if (token != null) {
             return HolderId.of(name, token);

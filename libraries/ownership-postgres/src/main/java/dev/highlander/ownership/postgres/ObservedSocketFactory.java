@@ -36,7 +36,7 @@ public final class ObservedSocketFactory extends SocketFactory {
     static final class Observation implements AutoCloseable {
         final String label = UUID.randomUUID().toString();
 
-        /** This side's address of the connection; null if it was not made by the factory. */
+        /** Returns this side's address of the connection, or null if it was not made by the factory. */
         @Nullable
         InetSocketAddress local() {
             Socket socket = NEWEST.get(label);

@@ -64,7 +64,8 @@ public final class PostgresDoctor {
     }
 
     /**
-     * Runs the checks, blocking for at most the configuration's timeouts. After an error of {@code reachable} no others follow.
+     * Runs the checks, blocking for at most the configuration's timeouts. After an error of {@code reachable} no others
+     * follow.
      *
      * @param config the connection settings, and the schema if one is configured
      */

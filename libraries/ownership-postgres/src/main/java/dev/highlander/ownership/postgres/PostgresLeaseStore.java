@@ -24,31 +24,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases in PostgreSQL 14 or later.
+ * A lease store in PostgreSQL 14 or later.
+ *
+ * <pre>{@code
+ * var config = PostgresLeaseStoreConfig.builder("postgres://app@db/shop").schema("leases").build();
+ * Highlander highlander = Highlander.builder().open(time -> PostgresLeaseStore.open(config, time));
+ * }</pre>
  *
  * <ol>
- * <li>A batch is one call of a database function: one round trip, and one transaction for each 500 requests. Rows are locked in
- * key order.
- * <li>Leases expire by the database's {@code clock_timestamp()}, read after the rows are locked. Stepping that host's clock
- * shortens or lengthens leases. No other clock matters.
- * <li>A grant is flushed to disk before the response, even if {@code synchronous_commit} is off. A promoted standby that lagged
- * grants nothing for one TTL, and may then reissue epochs, which a fence detects ({@link dev.highlander.ownership.EpochRegression}).
+ * <li>A batch is one call of a database function: one round trip, and one transaction for each 500 requests. Rows are
+ *     locked in key order.
+ * <li>Leases expire by the database's {@code clock_timestamp()}, read after the rows are locked. Stepping that host's
+ *     clock shortens or lengthens leases. No other clock matters.
+ * <li>A grant is flushed to disk before the response, even if {@code synchronous_commit} is off. A promoted standby
+ *     that lagged grants nothing for one TTL, and may then reissue epochs, which a fence detects
+ *     ({@link dev.highlander.ownership.EpochRegression}).
  * <li>Candidates learn of a release by {@code NOTIFY}.
- * <li>Each store keeps a session with an advisory lock. From PostgreSQL 15, a candidate ends a dead process's leases about
- * {@code sessionGrace} after its death, but only if the server reports that the client disconnected. Leases expire by time
- * instead after a restart of the server, if the server may have ended the session, behind a pooler or proxy, if they are longer
- * than a minute, and during a partition or pause.
- * <li>One risk remains: a middlebox that resets the connection of a paused or partitioned process. That process may then
- * believe in its lease until its deadline while another holds it, and only the fence rejects its writes. Turn the session watch
- * off to exclude this.
+ * <li>Each store keeps a session with an advisory lock. From PostgreSQL 15, a candidate ends a dead process's leases
+ *     about {@code sessionGrace} after its death, but only if the server reports that the client disconnected. Leases
+ *     expire by time instead after a restart of the server, if the server may have ended the session, behind a pooler
+ *     or proxy, if they are longer than a minute, and during a partition or pause.
+ * <li>One risk remains: a middlebox that resets the connection of a paused or partitioned process. That process may
+ *     then believe in its lease until its deadline while another holds it, and only the fence rejects its writes. Turn
+ *     the session watch off to exclude this.
  * </ol>
  *
- * <p>The Go controller can share the table: the two exclude each other, and epochs keep growing.
+ * <p>The Go controller, k8-highlander, can share the table: the two exclude each other, and epochs keep growing.
  *
  * <p>The store connects in the background, and its first requests wait for that attempt and one retry. It opens
  * {@linkplain PostgresLeaseStoreConfig.Builder#connections connections} of its own. On the application's
- * {@linkplain PostgresLeaseStoreConfig#using data source}, points 4 to 6 do not apply: candidates poll, and leases end only by
- * time.
+ * {@linkplain PostgresLeaseStoreConfig#using data source}, points 4 to 6 do not apply: candidates poll, and leases end
+ * only by time.
  */
 public final class PostgresLeaseStore implements JdbcLeaseStore {
     private static final Logger log = LoggerFactory.getLogger(PostgresLeaseStore.class);
@@ -81,10 +87,11 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     }
 
     /**
-     * Opens a store. Doesn't wait for the database.
+     * Opens a store, without waiting for the database.
      *
-     * @param config where the leases are
-     * @param time for pauses and timeouts; outlives the store. Leases expire by the database's clock
+     * @param config the connection settings
+     * @param time the clock for delays and timeouts, which must outlive the store. Leases expire by the database's
+     *     clock
      */
     public static PostgresLeaseStore open(PostgresLeaseStoreConfig config, TimeSource time) {
         PostgresLeaseStore store = new PostgresLeaseStore(config, time);
@@ -117,18 +124,23 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         return dataSource == database.config().dataSource();
     }
 
-    /** {@inheritDoc} The server ends the session if it then sits idle for the rest of the lease, so a paused process blocks no successor. */
+    /**
+     * {@inheritDoc} The server ends the session if it then sits idle for the rest of the lease, so a paused process
+     * blocks no successor.
+     */
     @Override
     public boolean lockEpoch(Connection transaction, Ownership ownership) throws SQLException {
         return EpochLock.acquire(transaction, database, ownership);
     }
 
-    /** Whether the database answered when it was last asked: within the heartbeat, 5 s by default. */
+    /**
+     * Returns whether the latest request or heartbeat reached the database. A heartbeat is sent every 5 s by default.
+     */
     public boolean isConnected() {
         return connected;
     }
 
-    /** Why the database is unreachable; empty if it is reachable, or has not been tried yet. */
+    /** Returns why the database is unreachable, or empty if it is reachable, or has not been tried yet. */
     public Optional<String> trouble() {
         return Optional.ofNullable(trouble);
     }
@@ -144,7 +156,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         connected = false;
     }
 
-    /** The database without its password. */
+    /** Returns the database without its password. */
     @Override
     public String toString() {
         return "PostgresLeaseStore[" + database.config().location() + "]";
@@ -167,7 +179,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         }
     }
 
-    /** What the parts tell of the database. */
+    /** Receives the outcomes of calls and the state of the connection. */
     private final class Observations implements RetryingCaller.Observer, Backend.Status {
         @Override
         public void answered(List<LeaseRequest> steps, List<LeaseCall.Found> found) {

@@ -65,7 +65,7 @@ public final class PostgresLeaseStoreConfig {
     }
 
     /**
-     * The defaults for this database.
+     * Returns the defaults for this database.
      *
      * @throws IllegalArgumentException if it is not a URL of PostgreSQL
      */
@@ -74,11 +74,11 @@ public final class PostgresLeaseStoreConfig {
     }
 
     /**
-     * A builder with the defaults for this database.
+     * Returns a builder with the defaults for this database.
      *
      * @param url a connection string as libpq takes it, {@code postgres://user:password@host:5432/name?sslmode=…} or
-     *            {@code host=… dbname=…}, or a {@code jdbc:postgresql://} URL; the {@code PG*} variables give what it leaves out.
-     *            Several hosts are separated by commas, of which the primary is used
+     *     {@code host=… dbname=…}, or a {@code jdbc:postgresql://} URL; the {@code PG*} variables give what it leaves
+     *     out. Several hosts are separated by commas, of which the primary is used
      * @throws IllegalArgumentException if it is not such a URL; the message hides the password
      */
     public static Builder builder(String url) {
@@ -86,12 +86,13 @@ public final class PostgresLeaseStoreConfig {
     }
 
     /**
-     * A builder with the defaults for the application's own connection pool.
+     * Returns a builder with the defaults for the application's own connection pool.
      *
-     * <p>So that renewals never wait behind the application, the store opens {@linkplain Builder#connections connections} of its own with
-     * the settings of a HikariCP pool, and keeps one connection of any other data source. It never closes the data source. It has
-     * no session of its own: a crashed owner's leases end when they expire, and waiting candidates {@linkplain Builder#pollInterval poll}.
-     * {@code connectTimeout} and the settings of the session watch have no effect.
+     * <p>So that renewals never wait behind the application, the store opens {@linkplain Builder#connections
+     * connections} of its own with the settings of a HikariCP pool, and keeps one connection of any other data source.
+     * It never closes the data source. It has no session of its own: a crashed owner's leases end when they expire, and
+     * waiting candidates {@linkplain Builder#pollInterval poll}. {@code connectTimeout} and the settings of the session
+     * watch have no effect.
      *
      * @param dataSource connects to the primary; outlives the store
      */
@@ -99,18 +100,20 @@ public final class PostgresLeaseStoreConfig {
         return new Builder(null, Objects.requireNonNull(dataSource, "dataSource"));
     }
 
-    /** Only for a configuration without a {@link #dataSource}. */
+    /** Returns the URL. Call it only if there is no {@link #dataSource}. */
     PostgresUrl url() {
         return Objects.requireNonNull(url, "a store on a DataSource has no URL");
     }
 
-    /** Null if the store makes its own connections. */
+    /** Returns null if the store makes its own connections. */
     @Nullable
     DataSource dataSource() {
         return dataSource;
     }
 
-    /** For messages. A data source's own {@code toString} might show a password. */
+    /**
+     * Describes the database for messages. It avoids the data source's {@code toString}, which might show a password.
+     */
     String location() {
         return dataSource == null ? url().toString() : "DataSource(" + dataSource.getClass().getName() + ")";
     }
@@ -119,12 +122,12 @@ public final class PostgresLeaseStoreConfig {
         return pollInterval;
     }
 
-    /** The driver's properties, with the password. */
+    /** Returns the driver's properties, with the password. */
     Map<String, String> properties() {
         return properties;
     }
 
-    /** Null if the search path decides. */
+    /** Returns null if the search path decides. */
     @Nullable
     String schema() {
         return schema;
@@ -184,7 +187,7 @@ public final class PostgresLeaseStoreConfig {
         return text.toString();
     }
 
-    /** Starts from the defaults. */
+    /** Builds a {@link PostgresLeaseStoreConfig}. Every setting has a default. */
     public static final class Builder {
         private final @Nullable PostgresUrl url;
         private final @Nullable DataSource dataSource;
@@ -208,30 +211,30 @@ public final class PostgresLeaseStoreConfig {
             this.dataSource = dataSource;
         }
 
-        /** The password, which overrides any in the URL. */
+        /** Sets the password, which overrides any in the URL. */
         public Builder password(String value) {
             password = value;
             return this;
         }
 
         /**
-         * The schema of the tables: 1 to 40 lowercase letters, digits and underscores. The default is {@code public} if
-         * they already exist there, and otherwise follows {@code search_path}.
+         * Sets the schema of the tables: 1 to 40 lowercase letters, digits and underscores. The default is
+         * {@code public} if they already exist there, and otherwise follows {@code search_path}.
          */
         public Builder schema(String value) {
             schema = value;
             return this;
         }
 
-        /** The value of the {@code cluster_name} column; empty by default. */
+        /** Sets the value of the {@code cluster_name} column; empty by default. */
         public Builder clusterName(String value) {
             clusterName = value;
             return this;
         }
 
         /**
-         * The number of connections for lease requests: 1 to 64, 2 by default. The store also has one for notifications, and one for
-         * each process that it watches while it waits for a lease.
+         * Sets the number of connections for lease requests: 1 to 64, 2 by default. The store also has one for
+         * notifications, and one for each process that it watches while it waits for a lease.
          */
         public Builder connections(int value) {
             connections = value;
@@ -239,8 +242,8 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * How long a statement may take: 50 ms to 1 min, 2 s by default; for a batch that grants or renews it is never more than a
-         * third of its shortest TTL.
+         * Sets how long a statement may take: 50 ms to 1 min, 2 s by default; for a batch that grants or renews it is
+         * never more than a third of its shortest TTL.
          */
         public Builder responseTimeout(Duration value) {
             answerTimeout = value;
@@ -248,7 +251,7 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * The former name.
+         * This method has been renamed.
          *
          * @deprecated use {@link #responseTimeout}
          */
@@ -258,21 +261,25 @@ public final class PostgresLeaseStoreConfig {
             return responseTimeout(value);
         }
 
-        /** How long making a connection to one host may take: 1 s to 1 min, in whole seconds. By default it is 3 s, and 4 s for the first login. */
+        /**
+         * Sets how long making a connection to one host may take: 1 s to 1 min, in whole seconds. By default it is 3 s,
+         * and 4 s for the first login.
+         */
         public Builder connectTimeout(Duration value) {
             connectTimeout = value;
             loginTimeout = value;
             return this;
         }
 
-        /** The interval at which an idle session is checked: 100 ms to 10 min, 5 s by default. */
+        /** Sets the interval at which an idle session is checked: 100 ms to 10 min, 5 s by default. */
         public Builder heartbeat(Duration value) {
             heartbeat = value;
             return this;
         }
 
         /**
-         * On a data source, how often a process that waits for leases checks whether they are free: 10 ms to 1 min, 500 ms by default.
+         * Sets how often a candidate checks whether a lease is free: 10 ms to 1 min, 500 ms by default. Only a store on
+         * a data source polls.
          */
         public Builder pollInterval(Duration value) {
             pollInterval = value;
@@ -280,7 +287,7 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * Whether a dead process's leases end as soon as the server detects its disconnection; true by default.
+         * Sets whether a dead process's leases end as soon as the server detects its disconnection; true by default.
          * Otherwise they end only by expiry.
          */
         public Builder sessionWatch(boolean value) {
@@ -294,15 +301,18 @@ public final class PostgresLeaseStoreConfig {
             return this;
         }
 
-        /** How long a process whose session has ended may take to open another before it counts as dead: 0 to 10 s, 50 ms by default. */
+        /**
+         * Sets how long a process whose session has ended may take to open another before it counts as dead: 0 to 10 s,
+         * 50 ms by default.
+         */
         public Builder sessionGrace(Duration value) {
             sessionGrace = value;
             return this;
         }
 
         /**
-         * The maximum number of other processes that are watched, each with a connection: 0 to 64, 4 by default. The others' leases end
-         * by time.
+         * Sets the maximum number of other processes that are watched, each with a connection: 0 to 64, 4 by default.
+         * The others' leases end by time.
          */
         public Builder watchedSessions(int value) {
             watchedSessions = value;
@@ -310,7 +320,8 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * How many requests may wait for a connection before more are rejected: 1 to 10,000,000, 100,000 by default.
+         * Sets how many requests may wait for a connection before more are rejected: 1 to 10,000,000, 100,000 by
+         * default.
          */
         public Builder queueLimit(int value) {
             queueLimit = value;
@@ -320,7 +331,8 @@ public final class PostgresLeaseStoreConfig {
         /**
          * Validates and builds the configuration.
          *
-         * @throws IllegalArgumentException naming the field, its value and what was expected
+         * @throws IllegalArgumentException if a setting is invalid; the message gives the field, its value and what was
+         *     expected
          */
         public PostgresLeaseStoreConfig build() {
             if (schema != null && !SCHEMA.matcher(schema).matches()) {

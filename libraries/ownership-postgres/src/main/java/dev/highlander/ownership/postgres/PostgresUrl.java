@@ -13,7 +13,8 @@ import java.util.Map.Entry;
  */
 public record PostgresUrl(String hosts, String database, Map<String, String> properties) {
     /**
-     * Reads a connection string as libpq does: a URL or {@code key=value} pairs, completed by this process's {@code PG*} variables.
+     * Reads a connection string as libpq does: a URL or {@code key=value} pairs, completed by this process's
+     * {@code PG*} variables.
      *
      * @throws IllegalArgumentException if it is not one, without its password
      */
@@ -31,7 +32,7 @@ public record PostgresUrl(String hosts, String database, Map<String, String> pro
         }
     }
 
-    /** The JDBC URL without the properties, which are passed to the driver separately. */
+    /** Returns the JDBC URL without the properties, which are passed to the driver separately. */
     public String jdbcUrl() {
         return new ConnectionString(hosts, database, properties).jdbcUrl();
     }
@@ -42,7 +43,7 @@ public record PostgresUrl(String hosts, String database, Map<String, String> pro
         return new ConnectionString(hosts, database, properties).toString();
     }
 
-    /** Whether a property's value may be shown. */
+    /** Returns whether a property's value is a secret, which must not be shown. */
     static boolean isSecret(Entry<String, String> property) {
         return property.getKey().equals("password") || property.getKey().equals("sslpassword");
     }

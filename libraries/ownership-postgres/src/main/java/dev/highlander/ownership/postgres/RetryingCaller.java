@@ -13,11 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes one worker's calls, and repeats those that met a conflict or a connection that had died idle. */
+/**
+ * Sends one worker's lease requests to the database. It retries after a deadlock or a serialization failure, and if the
+ * connection broke while it was idle.
+ */
 final class RetryingCaller implements LeaseQueue.Caller {
     private static final int TRIES = 3;
 
-    /** What the store wants to know of each call. */
+    /** Receives the outcome of each call. */
     interface Observer {
         /** A call succeeded: what each step found. */
         void answered(List<LeaseRequest> steps, List<LeaseCall.Found> found);
@@ -64,7 +67,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
         return answers;
     }
 
-    /** How long a call of these steps may take: never more than a third of the shortest life that it gives. */
+    /** Returns the timeout of a call, which is at most a third of the shortest TTL that it grants or renews. */
     static Duration longest(PostgresLeaseStoreConfig config, List<LeaseRequest> steps) {
         Duration longest = config.answerTimeout();
         for (LeaseRequest step : steps) {

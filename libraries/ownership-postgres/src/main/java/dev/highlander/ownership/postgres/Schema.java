@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that the tables and functions are there.
+ * Creates the store's tables and functions if they are missing.
  *
  * <ol>
- * <li>Look whether everything is there: then nothing is changed, and no right to change it is needed.
- * <li>Otherwise take a lock in the database, so that of many processes that start at once one goes ahead, and look again.
- * <li>Run the migrations. What a Go controller has made before is kept: its table is the baseline.
+ * <li>If they all exist, it changes nothing, so the database user needs no right to create them.
+ * <li>Otherwise it takes a database lock and checks again, because several processes may start at once.
+ * <li>It runs the migrations. If the Go controller has already created its table, that table is kept as the baseline.
  * </ol>
  */
 final class Schema {
@@ -53,7 +53,8 @@ final class Schema {
     }
 
     /**
-     * Blocks until everything is there. After a failure it is not tried again at once: the failure is repeated.
+     * Blocks until the tables and functions exist. For a short time after a failure, it throws that failure again
+     * without retrying.
      *
      * @throws LeaseStoreException naming what is missing
      */

@@ -11,9 +11,12 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Decides which grants may end with this process's session: only the first grant of an epoch above all that this store has seen of the
- * lease. Any other is repeated or shows lost data, and then has to outlast an owner that the database forgot. That is decided in the grant's
- * transaction, since the process may die before it reads the response. Thread-safe.
+ * Decides which leases may be freed early if this process's database session ends.
+ *
+ * <p>That is allowed only for the first grant of an epoch that is higher than all that this store has seen for the
+ * lease. Any other grant is a repeat or shows that the database has lost data, and must last its full TTL in case a
+ * forgotten owner is still working. The decision is part of the grant's transaction, because the process may die before
+ * it reads the response. Thread-safe.
  */
 final class SeenEpochs {
     private static final int CAPACITY = 10_000;

@@ -19,22 +19,26 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /**
- * One connection that lives as long as its process: it hears of leases that have become free, and its advisory lock shows the
- * server's side of the process's life.
+ * A database connection that stays open while the process runs. It receives notifications of released leases, and holds
+ * an advisory lock that shows other processes that this one is alive.
  *
- * <p>That works only if the connection's other end is the server itself. So it counts as <em>direct</em> only if the server sees it
- * coming from the very address and port that this process's socket has (or both see a Unix socket), if the server process is the
- * one that the start of the connection named, and if two statements meet the same one. Poolers and proxies fail one of these.
+ * <p>That works only without a pooler or proxy in between. A connection counts as <em>direct</em> if all of these hold:
+ *
+ * <ul>
+ * <li>The server sees the same client address and port as our socket has, or both sides see a Unix socket.
+ * <li>The backend's process id is the one that was reported at login.
+ * <li>Two statements reach the same backend.
+ * </ul>
  */
 final class Session {
     private static final SecureRandom random = new SecureRandom();
-    /** From this version the ways in which sessions end are counted before they leave the list of sessions. */
+    /** From this version on, PostgreSQL counts how a session ended before it removes the session from its list. */
     private static final int FIRST_VERSION_WATCHED = 150000;
 
     private final LeaseDatabase database;
     private final TimeSource time;
     private final Connection connection;
-    /** Unlike that of any other session, ever. */
+    /** The session's unique id. */
     private final long id;
     private final @Nullable String indirect;
     private volatile long heardAt;
@@ -75,8 +79,9 @@ final class Session {
     }
 
     /**
-     * Records under this session what earlier ones of this process held, blocking; or, if this one proves nothing, sees to it that
-     * their end proves nothing either. If it fails, it may have been done or not: then this is an earlier session, too.
+     * Moves the leases of this process's earlier sessions to this one, blocking. If this session is not direct, the
+     * leases are detached instead, and end only by expiry. After a failure the outcome is unknown, so the next session
+     * must take over from this one too.
      *
      * @param earlier ids of earlier sessions
      */
@@ -100,13 +105,13 @@ final class Session {
         heardAt = time.nanos();
     }
 
-    /** The id to record with leases; null if this session proves nothing. */
+    /** Returns the id to store with leases, or null if the session is not direct. */
     @Nullable
     Long id() {
         return indirect == null ? id : null;
     }
 
-    /** Why this session proves nothing; null if it does. */
+    /** Returns why the session is not direct, or null if it is. */
     @Nullable
     String indirect() {
         return indirect;
@@ -117,7 +122,7 @@ final class Session {
         return heardAt;
     }
 
-    /** What a session hears and is asked to find out. */
+    /** Receives a session's notifications, and names the leases whose holders it should look up. */
     interface Listener {
         /** A lease has become free. */
         void freed(String lease);
@@ -129,7 +134,7 @@ final class Session {
         void found(String lease, long session);
     }
 
-    /** Listens, blocking, until the connection ends: by the exception that ended it. */
+    /** Listens until the connection ends, and returns the exception that ended it. */
     SQLException serve(Listener listener) {
         try {
             PGConnection driver = connection.unwrap(PGConnection.class);
@@ -153,7 +158,7 @@ final class Session {
         }
     }
 
-    /** Tries the connection, with a question whose answer may be of use. */
+    /** Sends a heartbeat, which also looks up the sessions of other holders. */
     private void beat(Listener listener) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement("select key, session from "
                 + database.qualified("leader_locks") + " where session is not null and key = any (?)")) {
@@ -175,7 +180,7 @@ final class Session {
         }
     }
 
-    /** Returns why the session proves nothing, or null. */
+    /** Registers the session. Returns why it is not direct, or null if it is. */
     private static @Nullable String register(LeaseDatabase database, Connection connection, long id,
             @Nullable InetSocketAddress local) throws SQLException {
         int pid;

@@ -13,7 +13,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** A store's own connections: some for lease requests, a session that listens and shows that this process lives, and watches on other sessions. */
+/**
+ * The {@link Backend} of a store that connects to a URL. It opens connections for lease requests, one {@link Session}
+ * that shows that this process is alive, and connections that watch the sessions of other holders.
+ */
 final class SessionBackend implements Backend, SessionKeeper.Observer {
     private final LeaseDatabase database;
     private final Subscriptions subscriptions;

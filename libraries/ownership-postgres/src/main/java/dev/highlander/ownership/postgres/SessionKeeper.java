@@ -20,16 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a session open as long as the store is: opens another when one ends or is silent.
+ * Keeps a {@link Session} open until the store is closed, and replaces it if it ends or stops responding.
  *
- * <p>The server must never see a session of a living process end without need, because others then take the process for dead:
+ * <p>When a session ends, other processes conclude that this one has died. These rules prevent a false conclusion:
  *
  * <ol>
- * <li>A session that ends, whoever ended it, is followed by another at once, under which all that was recorded under the old is
- * recorded anew.
- * <li>A session that is silent for too long is left open until its successor stands. Only then its socket is closed.
- * <li>When the store is closed its sessions are first struck off the list. If that can't be done, their sockets are left open until
- * nothing that was recorded under them can still be held.
+ * <li>If a session ends, a new one is opened at once, and the leases are moved to it.
+ * <li>If a session stops responding, its socket is closed only after the replacement is established.
+ * <li>When the store is closed, its sessions are deregistered first. If that fails, their sockets stay open until all
+ *     their leases have expired.
  * </ol>
  */
 final class SessionKeeper {
@@ -40,9 +39,9 @@ final class SessionKeeper {
     /** Leases that live longer are recorded without a session (highlander_lease_steps_1). */
     private static final Duration LONGEST_LEASE = Duration.ofSeconds(60);
 
-    /** What the store wants to know. */
+    /** Receives the changes of the session's state. */
     interface Observer extends Session.Listener {
-        /** A session stands; what was freed before has not been heard. */
+        /** A session has been opened. Earlier notifications may have been missed. */
         void opened();
 
         /** No session can be opened now. */
@@ -77,8 +76,8 @@ final class SessionKeeper {
     }
 
     /**
-     * The session to record with leases; null if there is none that proves anything. Waits for the first one to be opened or not, so
-     * that the first grants are recorded with it.
+     * Returns the session to store with leases, or null if there is no direct one. Waits for the first one to be opened
+     * or not, so that the first grants are recorded with it.
      */
     @Nullable
     Long current(Duration longest) {
@@ -163,7 +162,7 @@ final class SessionKeeper {
         log.debug("store=postgres event=session-failed", failure);
     }
 
-    /** Until it stands, a new session is one more that may have to be followed by another. */
+    /** Moves the leases to a new session. Until that succeeds, the new session counts among the earlier ones. */
     private void takeOver(Session session, List<Long> before) throws SQLException {
         lock.lock();
         try {
@@ -188,7 +187,7 @@ final class SessionKeeper {
         }
     }
 
-    /** From now on this is the session; those before it have been recorded anew and may go. */
+    /** Makes this the current session. The earlier ones have no leases left, and may be closed. */
     private boolean adopt(Session session) {
         List<Session> done;
         boolean late;

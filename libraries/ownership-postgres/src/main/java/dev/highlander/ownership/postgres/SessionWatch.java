@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the sessions of the processes that hold what this one waits for.
+ * Detects that a lease's holder has died, so that a candidate need not wait for the lease to expire.
  *
  * <ol>
- * <li>An answer that tells who holds a lease tells the session recorded with it. While somebody here waits for that lease, the session
- * is watched: a connection of its own waits for the session's advisory lock.
- * <li>When the lock is free the session has ended. Its process has a moment's grace to show that it lives.
- * <li>Then the database verifies that the client was gone rather than that the server ended the session, and only then ends the
- * leases recorded under it, all at once (highlander_end_session_1).
- * <li>Whatever was found, those who wait are woken; the answer they get names the session to watch next, if any.
+ * <li>When a lease is held, the store's response names the holder's {@link Session}. While this process waits for the
+ *     lease, a separate connection waits for that session's advisory lock.
+ * <li>If the lock becomes free, the session has ended. Its process gets a short grace period to reconnect.
+ * <li>The function {@code highlander_end_session_1} then verifies that the client disconnected, and that the server did
+ *     not end the session itself. Only then does it free all of the session's leases.
+ * <li>The waiting candidates are notified in any case. Their next response names the session to watch next.
  * </ol>
  */
 final class SessionWatch {
@@ -67,7 +67,7 @@ final class SessionWatch {
         this.wake = wake;
     }
 
-    /** Notes the session of who holds a lease that somebody here waits for. */
+    /** Records the holder's session for a lease that this process is waiting for. */
     void noted(LeaseName lease, long session) {
         Watcher begun = null;
         Watcher idle;
@@ -103,7 +103,7 @@ final class SessionWatch {
         }
     }
 
-    /** Notes that somebody here waits for a lease whose holder has no session yet, or none at all. */
+    /** Records that this process is waiting for a lease whose holder has no known session. */
     void seek(LeaseName lease) {
         forget(lease);
         lock.lock();
@@ -116,7 +116,7 @@ final class SessionWatch {
         }
     }
 
-    /** Notes that a lease is not another's, or that nobody waits for it. */
+    /** Stops tracking a lease, because no other process holds it or this one no longer waits for it. */
     void forget(LeaseName lease) {
         Watcher idle;
         lock.lock();

@@ -11,13 +11,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who waits for which lease in this process. Thread-safe. */
+/** Keeps this process's listeners for each lease, and notifies them when the lease may be free. Thread-safe. */
 final class Subscriptions {
     private static final Logger log = LoggerFactory.getLogger(Subscriptions.class);
 
     private final ConcurrentMap<String, Set<Waiter>> waiters = new ConcurrentHashMap<>();
 
-    /** One subscription; its identity is what ends it. */
+    /** One subscription. It is compared by identity, so the same listener can subscribe twice. */
     private static final class Waiter {
         final Consumer<LeaseName> listener;
         volatile boolean ended;

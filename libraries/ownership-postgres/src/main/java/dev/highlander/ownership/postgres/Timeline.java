@@ -17,15 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the {@link FailoverWait} after a promotion or a point-in-time recovery, each of which begins a new timeline. Thread-safe.
+ * Applies the {@link FailoverWait} after a promotion or a point-in-time recovery, each of which begins a new timeline.
+ * Thread-safe.
  *
  * <ol>
- * <li>Each call's transaction begins with a check that the server is the one last examined: behind a pooler, a connection outlives a
- * failover.
+ * <li>Each call's transaction begins with a check that the server is the one last examined: behind a pooler, a
+ *     connection outlives a failover.
  * <li>If it is not, the call fails before it changes anything. The server is examined again, and the call repeated.
- * <li>The first process to see a timeline records the time in {@code leader_epochs}, so that all wait until the same moment.
- * <li>On the first timeline, that record is the start of the server on which the tables were created. So a server that comes back empty is
- * waited out too, and one that has kept its data is not.
+ * <li>The first process to see a timeline records the time in {@code leader_epochs}, so that all wait until the same
+ *     moment.
+ * <li>On the first timeline, that record is the start of the server on which the tables were created. So a server that
+ *     comes back empty is waited out too, and one that has kept its data is not.
  * </ol>
  */
 final class Timeline {
@@ -71,7 +73,7 @@ final class Timeline {
         return carryOut(refresh(connection), steps, call);
     }
 
-    /** Also for a store that is idle, whose next lock should not have to wait for a failover of long ago. */
+    /** Checks for a failover. An idle store calls it too, so that the wait is over before its next lock. */
     void examine(Connection connection) throws SQLException {
         Server server = known;
         if (server == null || !server.identity().isEmpty()) {

@@ -19,10 +19,12 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * The fast path of a store without a session: taking a lease that was released, and releasing one that is held, each as one plain statement.
- * They write what {@link LeaseCall}'s function would. A statement that does not find that case changes nothing, and the function decides.
+ * A fast path for a store without a session. It acquires a released lease, or releases a held one, with a single plain
+ * statement. If the lease is in any other state, the statement changes nothing and the request falls back to
+ * {@link LeaseCall}.
  *
- * <p>A release does not wait for the disk. If a crash of the server forgets it, the lease expires instead; a later grant flushes it.
+ * <p>A release does not wait for the disk. If a crash of the server forgets it, the lease expires instead; a later
+ * grant flushes it.
  */
 final class UncontendedCall {
     /** The driver prepares a statement for each size; larger batches share the function's fixed cost well enough. */

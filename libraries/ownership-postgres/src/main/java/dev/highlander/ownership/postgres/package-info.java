@@ -1,5 +1,6 @@
 /**
- * Leases in PostgreSQL: {@link dev.highlander.ownership.postgres.PostgresLeaseStore}. {@code docs/libraries/ownership-postgres.md} has its guarantees.
+ * The lease store for PostgreSQL: {@link dev.highlander.ownership.postgres.PostgresLeaseStore}.
+ * {@code docs/libraries/ownership-postgres.md} has its guarantees.
  */
 @NullMarked
 @Supported

@@ -9,15 +9,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from samples of log indexes whether this member's disk is too slow to keep a lease, and who should lead instead. Times are
- * monotonic nanoseconds. No I/O; not thread-safe.
+ * Decides from samples of log indexes whether this member's disk is too slow to keep a lease, and who should lead
+ * instead. Times are monotonic nanoseconds. No I/O; not thread-safe.
  *
  * <ol>
  * <li>An entry is late if it is unsynced for a third of the TTL, or two thirds of the request timeout.
  * <li>The disk is stalled once entries have been late over half a TTL, and until none has been for a TTL.
- * <li>A stalled leader yields only if a quorum of the others syncs four times as fast. So leadership does not circle among
- * slow disks.
- * <li>It first rejects new commands, until the successor has its whole log. Otherwise another follower may get ahead, and refuse its vote.
+ * <li>A stalled leader yields only if a quorum of the others syncs four times as fast. So leadership does not circle
+ *     among slow disks.
+ * <li>It first rejects new commands, until the successor has its whole log. Otherwise another follower may get ahead,
+ *     and refuse its vote.
  * </ol>
  */
 final class DiskLatency {

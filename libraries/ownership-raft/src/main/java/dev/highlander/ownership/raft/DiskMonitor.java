@@ -21,10 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports a hung or slow disk, and moves the leadership away from it, as {@link DiskLatency} decides. Ratis commits only what the leader
- * has synced, but its heartbeats need no disk, so no follower would campaign by itself.
+ * Reports a hung or slow disk, and moves the leadership away from it, as {@link DiskLatency} decides. Ratis commits
+ * only what the leader has synced, but its heartbeats need no disk, so no follower would campaign by itself.
  *
- * <p>It has its own thread, because that of the {@link GroupLifecycle} may wait for the disk. It uses the system clock, as Ratis does.
+ * <p>It has its own thread, because that of the {@link GroupLifecycle} may wait for the disk. It uses the system clock,
+ * as Ratis does.
  */
 final class DiskMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives Ratis the timeouts that each group's {@link ElectionBackoff} asks for. Ratis 3.3.0 has no call for that: it reads the timeout of a node's
- * first election from its properties, and later ones from private fields, which are set by reflection.
+ * Applies the election timeouts from each group's {@link ElectionBackoff} to Ratis, the Raft library. Ratis 3.3.0 has
+ * no call for that: it reads the timeout of a node's first election from its properties, and later ones from private
+ * fields, which are set by reflection.
  */
 final class ElectionTimeouts {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeouts.class);

@@ -40,9 +40,11 @@ import org.slf4j.LoggerFactory;
  * Opens and closes one group's log in Ratis, and takes the member out of service when a write fails.
  *
  * <ol>
- * <li>The thread whose write fails calls {@link #fail}, before anything is acknowledged. From then on {@link RequestGate} rejects all requests.
+ * <li>The thread whose write fails calls {@link #fail}, before anything is acknowledged. From then on
+ *     {@link RequestGate} rejects all requests.
  * <li>Ratis' part of the group is closed, since its memory is ahead of its disk. A leader so stops its heartbeats.
- * <li>{@link GroupLifecycle} calls {@link #open} until the files can be written again. The member continues from them, as after a crash.
+ * <li>{@link GroupLifecycle} calls {@link #open} until the files can be written again. The member continues from them,
+ *     as after a crash.
  * </ol>
  */
 final class GroupStorage {

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs an application's health check, and moves the leadership away from a node that fails it: {@link RaftNode#requireHealthy}. */
+/**
+ * Runs an application's health check, and moves the leadership away from a node that fails it:
+ * {@link RaftNode#requireHealthy}.
+ */
 final class HealthMonitor implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
     /** A node is unhealthy after this long without a successful check. A hanging check counts as unsuccessful. */

@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A Raft group's leases, granted only on the node that leads the group. The owner and the Raft leader then fail together, and a
- * renewal needs no extra hop. Other nodes respond "held" locally, and notify their candidates when they become the leader.
+ * A lease store that grants a Raft group's leases only on the node that leads the group. The owner and the Raft leader
+ * then fail together, and a renewal needs no extra hop. Other nodes respond "held" locally, and notify their candidates
+ * when they become the leader.
  */
 public final class LeaderLeaseStore implements LeaseStore {
     private final BooleanSupplier leads;

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * Decides where this node dials each member. Ratis keeps the first address that it learns, for the life of the process.
  *
  * <p>A member has an address in the group's log, and hints from this node's configuration and from membership requests.
- * Any of them may be out of date, even the newest, so they are tried in turns until that member responds. That needs no quorum.
- * A wrong address is harmless, because of {@link RequestGate}.
+ * Any of them may be out of date, even the newest, so they are tried in turns until that member responds. That needs no
+ * quorum. A wrong address is harmless, because of {@link RequestGate}.
  */
 final class PeerAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAddresses.class);

@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a group can never elect a leader again: every member responds, none leads, and those with logs are no majority. That must
- * hold for one TTL, after which no lease of the group is valid. No I/O; not thread-safe.
+ * Detects that a Raft group can never elect a leader again. That is the case if every member responds, none is the
+ * leader, and fewer than a majority still have their logs. The state must last for one TTL, so that all of the group's
+ * leases have expired. It does no I/O, and is not thread-safe.
  */
 final class QuorumLoss {
     private final Duration ttl;

@@ -44,8 +44,8 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that inspects a Raft group and changes its membership, without being a member. Each method blocks for at most the
- * timeout of each request, and can be interrupted.
+ * A client that inspects a Raft group and changes its membership, without being a member. Each method blocks for at
+ * most the timeout of each request, and can be interrupted.
  */
 public final class RaftAdmin implements AutoCloseable {
     private static final int TRIES = 10;
@@ -96,7 +96,7 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * The former name.
+     * This record has been renamed.
      *
      * @deprecated use {@link MemberStatus}
      */
@@ -117,7 +117,7 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #status}
      */
@@ -148,8 +148,8 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * Adds a non-voting member. It must be running, with an empty log or one of this group. An existing member keeps its role, and gets
-     * the given address.
+     * Adds a non-voting member. It must be running, with an empty log or one of this group. An existing member keeps
+     * its role, and gets the given address.
      *
      * @throws RaftException if it is not running, or the group has no quorum
      */
@@ -251,7 +251,8 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * Saves the group's leases and map, with every write acknowledged before this call, for {@link RaftRecovery#restore}.
+     * Saves the group's leases and map, with every write acknowledged before this call, for
+     * {@link RaftRecovery#restore}.
      *
      * @param file is replaced atomically, and readable only by its owner
      * @return the last log index that it includes
@@ -276,7 +277,10 @@ public final class RaftAdmin implements AutoCloseable {
                 reply.getMessage().getContent().toByteArray()).last().getIndex();
     }
 
-    /** The group's leases, for inspection and repair without joining. It delivers no notifications, and works until this is closed. */
+    /**
+     * Returns the group's leases, for inspection and repair without joining. It delivers no notifications, and works
+     * until this is closed.
+     */
     public LeaseStore leases() {
         return new AdminLeaseStore(this);
     }
@@ -356,7 +360,7 @@ public final class RaftAdmin implements AutoCloseable {
         return new Answer(peer.getId().toString(), peer.getAddress(), null, report);
     }
 
-    /** The message of the root cause, such as "Connection refused". */
+    /** Returns the message of the root cause, such as "Connection refused". */
     static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {
@@ -374,7 +378,7 @@ public final class RaftAdmin implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    /** The non-voters to which a leader sends nothing. */
+    /** Returns the non-voters to which a leader sends nothing. */
     static List<String> unreplicated(RaftStatus status) {
         return status.members().stream()
                 .filter(peer -> status.role() == RaftStatus.Role.LEADER && !peer.votes() && peer.silentMillis() < 0)

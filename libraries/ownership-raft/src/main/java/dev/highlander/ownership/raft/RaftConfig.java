@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record RaftConfig(RaftMember self, @Nullable String bind, Discovery discovery, List<String> groups,
         @Nullable Path dataDir, @Nullable TlsFiles tls, Duration electionMin, Duration electionMax, Duration patience,
         Duration leaseTtl, Duration removalGrace) {
-    /** With a shorter timeout, a GC pause would trigger an election. */
+    /** The shortest allowed election timeout. With a shorter one, a GC pause would trigger an election. */
     static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
     /** Long enough for the owner to survive brief CPU throttling. */
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(1);
@@ -54,13 +54,13 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
     }
 
-    /** How long a response is awaited before the request fails. */
+    /** Returns how long a response is awaited before the request fails. */
     public Duration requestTimeout() {
         return patience;
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #requestTimeout}
      */
@@ -70,13 +70,13 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         return patience;
     }
 
-    /** This node's id. */
+    /** Returns this node's id. */
     public String id() {
         return self.id();
     }
 
     /**
-     * A builder with a static member list. The defaults are an in-memory log and one group, {@code default}.
+     * Returns a builder with a static member list. The defaults are an in-memory log and one group, {@code default}.
      *
      * @param id this node's id
      * @param members the initial members, this one included; the same on each node
@@ -93,7 +93,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         return new Builder(self, Discovery.fixed(members));
     }
 
-    /** A builder that finds the other members by discovery. */
+    /** Returns a builder that finds the other members by discovery. */
     public static Builder builder(RaftMember self, Discovery discovery) {
         return new Builder(self, discovery);
     }
@@ -155,7 +155,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             this.discovery = discovery;
         }
 
-        /** The groups to join, one for each tenant. */
+        /** Sets the groups to join, one for each tenant. */
         public Builder groups(List<String> names) {
             groups = names;
             return this;
@@ -185,7 +185,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             return this;
         }
 
-        /** The range of the election timeout. Default: 150 to 300 ms. */
+        /** Sets the range of the election timeout. Default: 150 to 300 ms. */
         public Builder electionTimeout(Duration shortest, Duration longest) {
             electionMin = shortest;
             electionMax = longest;
@@ -193,8 +193,8 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
 
         /**
-         * The timeout of a request. Default: half the lease's TTL, but at least 1 s, and at most the greater of 5 s and
-         * the maximum election timeout.
+         * Sets the timeout of a request. Default: half the lease's TTL, but at least 1 s, and at most the greater of
+         * 5 s and the maximum election timeout.
          */
         public Builder requestTimeout(Duration longest) {
             requestTimeout = longest;
@@ -202,7 +202,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
 
         /**
-         * The former name.
+         * This method has been renamed.
          *
          * @deprecated use {@link #requestTimeout}
          */
@@ -212,13 +212,16 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             return requestTimeout(longest);
         }
 
-        /** How long the leader's lease lasts without renewal. Default: twice the longest election timeout, 1 s at least. */
+        /**
+         * Sets how long the leader's lease lasts without renewal. Default: twice the longest election timeout, 1 s at
+         * least.
+         */
         public Builder leaseTtl(Duration ttl) {
             leaseTtl = ttl;
             return this;
         }
 
-        /** How long a member that discovery no longer lists is kept. Default: 1 minute. */
+        /** Sets how long a member that discovery no longer lists is kept. Default: 1 minute. */
         public Builder removalGrace(Duration longest) {
             removalGrace = longest;
             return this;

@@ -2,7 +2,7 @@ package dev.highlander.ownership.raft;
 
 import dev.highlander.ownership.LeaseStoreException;
 
-/** A request to a Raft group failed or timed out. It may or may not have been executed. */
+/** Thrown when a request to a Raft group fails or times out. It may or may not have been executed. */
 public final class RaftException extends LeaseStoreException {
     private static final long serialVersionUID = 1;
 

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A Raft group's leases. A request is a log entry, which takes effect once a quorum has it. Leases expire by a
- * replicated monotonic clock, so the nodes' wall clocks need not agree. Each node notifies its own candidates when it
- * applies a release.
+ * A lease store that a Raft group replicates. A request is a log entry, which takes effect once a quorum has it. Leases
+ * expire by a replicated monotonic clock, so the nodes' wall clocks need not agree. Each node notifies its own
+ * candidates when it applies a release.
  *
  * <p>Closing the store does not close the node.
  */

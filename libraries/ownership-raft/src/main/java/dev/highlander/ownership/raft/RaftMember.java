@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 /**
  * A member of a Raft group.
  *
- * @param id its name, which stays the same across restarts, such as a pod's name: 1 to 63 letters, digits, {@code .} and
- *            {@code -}
+ * @param id its name, which stays the same across restarts, such as a pod's name: 1 to 63 letters, digits, {@code .}
+ *     and {@code -}
  * @param host its advertised host name or address
  * @param port 1 to 65535
  */
@@ -42,7 +42,7 @@ public record RaftMember(String id, String host, int port) {
         return new RaftMember(matcher.group("id"), matcher.group("host"), Integer.parseInt(matcher.group("port")));
     }
 
-    /** {@code host:port}. */
+    /** Returns the address as {@code host:port}. */
     public String address() {
         return host + ":" + port;
     }

@@ -184,7 +184,7 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * This node's replica of a group.
+     * Returns this node's replica of a group.
      *
      * @throws IllegalArgumentException if the configuration has no such group
      */
@@ -197,8 +197,8 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Competes for the group's lease {@value #LEADER}, which follows the Raft leader. The epoch is at least Raft's term. When
-     * another node becomes the Raft leader, the lease is handed over to it.
+     * Competes for the group's lease {@value #LEADER}, which follows the Raft leader. The epoch is at least Raft's
+     * term. When another node becomes the Raft leader, the lease is handed over to it.
      *
      * @param fence raised before the listener is notified; {@link Fence#none()} if there is no target
      * @param listener notified of every gain and loss
@@ -222,11 +222,12 @@ public final class RaftNode implements AutoCloseable {
     /**
      * Competes as {@link #lead} does, and runs a task on its own thread whenever this node is the leader.
      *
-     * <p>The task is interrupted when the leadership ends. The next leader starts only after the task has ended or its lease has
-     * expired.
+     * <p>The task is interrupted when the leadership ends. The next leader starts only after the task has ended or its
+     * lease has expired.
      *
-     * <p>If the task returns, the node stays the leader. If it throws, the leadership moves to another node if there is one, and
-     * this node backs off: for 1 s at first, doubling up to a minute. A run of more than a minute resets the back-off.
+     * <p>If the task returns, the node stays the leader. If it throws, the leadership moves to another node if there is
+     * one, and this node backs off: for 1 s at first, doubling up to a minute. A run of more than a minute resets the
+     * back-off.
      *
      * @param fence raised before the task starts; {@link Fence#none()} if there is no target
      * @return the elector, which the node closes first when it is closed
@@ -237,8 +238,9 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Makes this node yield its leadership while it cannot work. The check runs every second, on leader and followers. If none has succeeded for
-     * 5 s, the node is {@linkplain #whyNotReady not ready}, and passes the leadership on. It still votes, and a leader without a successor stays.
+     * Makes this node yield its leadership while it cannot work. The check runs every second, on leader and followers.
+     * If none has succeeded for 5 s, the node is {@linkplain #whyNotReady not ready}, and passes the leadership on. It
+     * still votes, and a leader without a successor stays.
      *
      * @param check fails by throwing, returning {@code false}, or not returning; replaces the group's previous one
      */
@@ -251,11 +253,12 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Lets the group start again, empty, after a majority has lost its logs. When for one TTL every member responds, none leads, and those
-     * with logs are no majority, this node deletes its log too. Without this call, it waits for an operator.
+     * Lets the group start again, empty, after a majority has lost its logs. When for one TTL every member responds,
+     * none leads, and those with logs are no majority, this node deletes its log too. Without this call, it waits for
+     * an operator.
      *
-     * <p><b>The map is lost, and epochs start again.</b> So use it only for a group without a map, whose holders raise a {@link Fence},
-     * and whose leases are no longer than {@link RaftConfig#leaseTtl}.
+     * <p><b>The map is lost, and epochs start again.</b> So use it only for a group without a map, whose holders raise
+     * a {@link Fence}, and whose leases are no longer than {@link RaftConfig#leaseTtl}.
      *
      * @param discarded runs each time, before this node enters the new group; must not block
      */
@@ -263,7 +266,10 @@ public final class RaftNode implements AutoCloseable {
         lifecycle(group).discardLogOnQuorumLoss(discarded);
     }
 
-    /** For a readiness probe: empty if this node votes, knows the leader, can write its log in time and passes its health check. */
+    /**
+     * Returns why this node is not ready, for a readiness probe. The result is empty if the node votes, knows the
+     * leader, can write its log in time and passes its health check.
+     */
     public Optional<String> whyNotReady(String group) {
         String disk = replica(group).machine().disk().problem();
         if (!disk.isEmpty()) {
@@ -280,7 +286,9 @@ public final class RaftNode implements AutoCloseable {
         return Optional.ofNullable(health.get(group)).flatMap(HealthMonitor::failure);
     }
 
-    /** Whether this process holds the group's leader lease now, through {@link #lead} or {@link #whileLeader}. */
+    /**
+     * Returns whether this process holds the group's leader lease now, through {@link #lead} or {@link #whileLeader}.
+     */
     public boolean isLeader(String group) {
         Elector elector = electors.get(group);
         return elector != null && elector.isOwner();
@@ -297,12 +305,12 @@ public final class RaftNode implements AutoCloseable {
         return replica(group).transfer(to);
     }
 
-    /** All groups, as this node sees them. */
+    /** Returns all groups, as this node sees them. */
     public List<RaftStatus> status() {
         return replicas.values().stream().map(RaftReplica::status).toList();
     }
 
-    /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
+    /** Returns what keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
         return lifecycle(group).waiting();
     }
@@ -312,12 +320,15 @@ public final class RaftNode implements AutoCloseable {
         return lifecycles.stream().filter(lifecycle -> lifecycle.manages(replica)).findFirst().orElseThrow();
     }
 
-    /** The configuration it was started with. */
+    /** Returns the configuration it was started with. */
     public RaftConfig config() {
         return config;
     }
 
-    /** Waits up to 15 s for a membership change that needs this node, hands over its leaderships if a successor responds in time, and stops the node. Idempotent. */
+    /**
+     * Waits up to 15 s for a membership change that needs this node, hands over its leaderships if a successor responds
+     * in time, and stops the node. Idempotent.
+     */
     @Override
     public synchronized void close() {
         if (closed) {
@@ -346,7 +357,7 @@ public final class RaftNode implements AutoCloseable {
         replicas.values().forEach(replica -> replica.machine().disk().unlock());
     }
 
-    /** The Ratis server. To the peers, closing it directly looks like a crash. */
+    /** Returns the Ratis server. To the peers, closing it directly looks like a crash. */
     RaftServer server() {
         return server;
     }

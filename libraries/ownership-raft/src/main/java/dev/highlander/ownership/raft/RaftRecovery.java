@@ -39,8 +39,8 @@ public final class RaftRecovery {
     private RaftRecovery() {}
 
     /**
-     * Moves a group's damaged or unusable log aside. At its next start the node rejoins the others, which need a quorum to remove
-     * its old membership.
+     * Moves a group's damaged or unusable log aside. At its next start the node rejoins the others, which need a quorum
+     * to remove its old membership.
      *
      * @param folder the node's data directory
      * @param group the group's name
@@ -63,9 +63,9 @@ public final class RaftRecovery {
     }
 
     /**
-     * Makes a node the only member, after a quorum is lost for good. Entries that only the others had are lost, and uncommitted
-     * ones may be applied. Never start another node with its old log afterwards: {@link #forget} each, or there could be two
-     * leaders. Of a damaged log the readable part is kept, and what is dropped is logged.
+     * Makes a node the only member, after a quorum is lost for good. Entries that only the others had are lost, and
+     * uncommitted ones may be applied. Never start another node with its old log afterwards: {@link #forget} each, or
+     * there could be two leaders. Of a damaged log the readable part is kept, and what is dropped is logged.
      *
      * @param folder the node's data directory
      * @param group the group's name
@@ -78,7 +78,8 @@ public final class RaftRecovery {
     }
 
     /**
-     * Like {@link #alone(Path, String, RaftMember)}, for a group without a fence: the lost entries may have granted epochs.
+     * Like {@link #alone(Path, String, RaftMember)}, for a group without a fence: the lost entries may have granted
+     * epochs.
      *
      * @param above every later grant has a higher epoch
      * @return what was damaged and what was dropped, as lines for the operator; empty if the log was sound
@@ -107,13 +108,16 @@ public final class RaftRecovery {
     }
 
     /**
-     * Starts a group again from a {@linkplain RaftAdmin#backup backup}, with one member and all leases free. The others join it with empty logs.
-     * Never start one with its old log afterwards: {@link #forget} each, or there could be two leaders.
+     * Starts a group again from a {@linkplain RaftAdmin#backup backup}, with one member and all leases free. The others
+     * join it with empty logs. Never start one with its old log afterwards: {@link #forget} each, or there could be two
+     * leaders.
      *
      * @param folder the node's data directory, without a log of the group
      * @param self the node's id and advertised address
-     * @param above at least the highest epoch that the group has granted, also after the backup; every later grant has a higher one
-     * @throws IOException if the backup is damaged or of another group, the directory has a log, or an old member accepts connections
+     * @param above at least the highest epoch that the group has granted, also after the backup; every later grant has
+     *     a higher one
+     * @throws IOException if the backup is damaged or of another group, the directory has a log, or an old member
+     *     accepts connections
      */
     public static void restore(Path backup, Path folder, String group, RaftMember self, Epoch above)
             throws IOException {

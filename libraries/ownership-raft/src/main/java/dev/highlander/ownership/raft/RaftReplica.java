@@ -89,46 +89,46 @@ public final class RaftReplica {
         this.batcher = new WriteBatcher(this::append, time);
     }
 
-    /** The group's name. */
+    /** Returns the group's name. */
     public String group() {
         return name;
     }
 
-    /** The group's leases. */
+    /** Returns the group's leases. */
     public RaftLeaseStore leases() {
         return new RaftLeaseStore(this);
     }
 
-    /** The group's leases, granted only while this node is the Raft leader. {@link RaftNode#lead} uses them. */
+    /** Returns the group's leases, granted only while this node is the Raft leader. {@link RaftNode#lead} uses them. */
     public LeaseStore leaderLeases() {
         return new LeaderLeaseStore(this);
     }
 
-    /** The group's map. */
+    /** Returns the group's map. */
     public ReplicatedMap map() {
         return new ReplicatedMap(this);
     }
 
-    /** Whether this node believes that it is the leader. Another may already lead in a higher term. */
+    /** Returns whether this node believes that it is the leader. Another may already lead in a higher term. */
     public boolean leads() {
         DivisionInfo info = info();
         return info != null && info.isLeader() && info.isLeaderReady();
     }
 
-    /** This node's current term; 0 until it has joined the group. */
+    /** Returns this node's current term; 0 until it has joined the group. */
     public long term() {
         DivisionInfo info = info();
         return info == null ? 0 : info.getCurrentTerm();
     }
 
-    /** The id of the leader; null if this node knows of none. */
+    /** Returns the id of the leader, or null if this node knows of none. */
     public @Nullable String leader() {
         DivisionInfo info = info();
         RaftPeerId leader = info == null ? null : info.getLeaderId();
         return leader == null ? null : leader.toString();
     }
 
-    /** This node's role. Much cheaper than {@link #status}. */
+    /** Returns this node's role. Much cheaper than {@link #status}. */
     public RaftStatus.Role role() {
         DivisionInfo info = info();
         return info == null || OPENING_STATES.contains(info.getLifeCycleState())
@@ -136,7 +136,7 @@ public final class RaftReplica {
                 : GroupInfo.role(info.getCurrentRole());
     }
 
-    /** The group as this node sees it. */
+    /** Returns the group as this node sees it. */
     public RaftStatus status() {
         RaftServer.Division division = division();
         String node = server.getId().toString();
@@ -156,12 +156,18 @@ public final class RaftReplica {
         return new RaftStatus(name, node, RaftStatus.Role.STARTING, 0, null, -1, -1, List.of());
     }
 
-    /** Whether this member is out of service because its log, vote or snapshot cannot be written. {@link RaftNode#waitingFor} has the cause. */
+    /**
+     * Returns whether this member is out of service because its log, vote or snapshot cannot be written.
+     * {@link RaftNode#waitingFor} has the cause.
+     */
     public boolean logFailed() {
         return !machine.disk().failure().isEmpty();
     }
 
-    /** Whether its log has {@linkplain #logFailed failed}, or its disk is too slow to keep a lease. {@link RaftNode#waitingFor} has the cause. */
+    /**
+     * Returns whether its log has {@linkplain #logFailed failed}, or its disk is too slow to keep a lease.
+     * {@link RaftNode#waitingFor} has the cause.
+     */
     public boolean hasDiskProblem() {
         return !machine.disk().problem().isEmpty();
     }
@@ -170,15 +176,15 @@ public final class RaftReplica {
         return machine;
     }
 
-    /** Whether the replica is running in Ratis. */
+    /** Returns whether the replica is running in Ratis. */
     boolean isOpen() {
         return division() != null;
     }
 
     /**
-     * Whether this node started with a log that predates its admission, and has since received that entry. Ratis lets
-     * it neither vote nor respond until the leader declares it caught up, which a leader never does for an admitted
-     * listener ({@code LeaderStateImpl.checkStaging}, 3.3.0).
+     * Returns whether this node started with a log that predates its admission, and has since received that entry.
+     * Ratis lets it neither vote nor respond until the leader declares it caught up, which a leader never does for an
+     * admitted listener ({@code LeaderStateImpl.checkStaging}, 3.3.0).
      */
     boolean isAdmittedButStillStarting() {
         RaftServer.Division division = division();
@@ -192,7 +198,7 @@ public final class RaftReplica {
                 && machine.membership().isNeededForChange(division);
     }
 
-    /** The other voters and listeners in this node's configuration. */
+    /** Returns the other voters and listeners in this node's configuration. */
     List<RaftPeer> others() {
         RaftServer.Division division = division();
         if (division == null) {
@@ -203,12 +209,12 @@ public final class RaftReplica {
                 .filter(peer -> !peer.getId().equals(server.getId())).toList();
     }
 
-    /** The group's recent ownership changes that this node has applied, oldest first. */
+    /** Returns the group's recent ownership changes that this node has applied, oldest first. */
     public List<Succession> history() {
         return machine.readState((state, ignored) -> state.history());
     }
 
-    /** This node's copy of a lease, which may be stale. */
+    /** Returns this node's copy of a lease, which may be stale. */
     public Lease lease(LeaseName lease) {
         return machine.readState((state, now) -> state.lease(lease, now));
     }
@@ -216,8 +222,8 @@ public final class RaftReplica {
     /**
      * Proposes a command through the leader.
      *
-     * @return its reply, once it is committed and applied. Fails with {@link RaftException} if there is no leader or on a timeout;
-     *         the command may then still be applied
+     * @return its reply, once it is committed and applied. Fails with {@link RaftException} if there is no leader or on
+     *     a timeout; the command may then still be applied
      */
     public CompletionStage<Reply> propose(Command command) {
         boolean batches = version() >= CommandCodec.BATCHES;
@@ -356,30 +362,30 @@ public final class RaftReplica {
         return bounded(server.snapshotManagementAsync(request)).thenApply(RaftClientReply::getLogIndex);
     }
 
-    /** The number of leader changes that this node has observed. */
+    /** Returns the number of leader changes that this node has observed. */
     public long leaderChanges() {
         return machine.leaderChanges();
     }
 
     /**
-     * The group's command format version, as applied on this node. It increases only after all members have announced
-     * support for the new version.
+     * Returns the group's command format version, as applied on this node. It increases only after all members have
+     * announced support for the new version.
      */
     public int version() {
         return machine.readState((state, ignored) -> state.version());
     }
 
-    /** The highest format version that each member has announced, by member id, as applied on this node. */
+    /** Returns the highest format version that each member has announced, by member id, as applied on this node. */
     public Map<String, Integer> versions() {
         return machine.readState((state, ignored) -> state.announced());
     }
 
-    /** The highest format version that this node supports. */
+    /** Returns the highest format version that this node supports. */
     int reads() {
         return machine.reads();
     }
 
-    /** The highest format version that all members are known to support. */
+    /** Returns the highest format version that all members are known to support. */
     int readByAll() {
         return machine.readState((state, ignored) -> state.readBy(membersAndSelf()));
     }
@@ -388,7 +394,7 @@ public final class RaftReplica {
         return machine.readState((state, ignored) -> state.usesMap());
     }
 
-    /** The ids of all members, including both the old and the new ones during a membership change. */
+    /** Returns the ids of all members, including both the old and the new ones during a membership change. */
     Set<String> membersAndSelf() {
         Set<String> members = new HashSet<>();
         others().forEach(peer -> members.add(peer.getId().toString()));
@@ -396,17 +402,17 @@ public final class RaftReplica {
         return members;
     }
 
-    /** The error message if this node has encountered an unsupported format version; otherwise empty. */
+    /** Returns the error message if this node has encountered an unsupported format version; otherwise empty. */
     String versionError() {
         return machine.versionError();
     }
 
-    /** The number of elections that this node has won. */
+    /** Returns the number of elections that this node has won. */
     public long electionsWon() {
         return machine.electionsWon();
     }
 
-    /** The number of elections that this node has started since it joined. */
+    /** Returns the number of elections that this node has started since it joined. */
     public long electionsBegun() {
         RaftServer.Division division = division();
         return division == null ? 0 : ElectionLog.begun(division.getMemberId());
@@ -421,7 +427,10 @@ public final class RaftReplica {
         machine.onCommitted(nanos -> listener.accept(Duration.ofNanos(nanos)));
     }
 
-    /** Runs an action whenever this node learns that another one is the leader. It runs on a thread of Ratis, and must not block. */
+    /**
+     * Runs an action whenever this node learns that another one is the leader. It runs on a thread of Ratis, and must
+     * not block.
+     */
     public void onAnotherLeads(Runnable action) {
         String own = server.getId().toString();
         machine.onLeader(leader -> {
@@ -431,7 +440,7 @@ public final class RaftReplica {
         });
     }
 
-    /** The number of vote and pre-vote requests that this node has received. */
+    /** Returns the number of vote and pre-vote requests that this node has received. */
     long voteRequests() {
         return machine.signs().voteRequests();
     }
@@ -515,7 +524,7 @@ public final class RaftReplica {
         return new RaftException("raft group " + name + ": " + reason);
     }
 
-    /** Null unless this member is in service: a closed division still names its last leader and role. */
+    /** Returns null unless this member is in service: a closed division still names its last leader and role. */
     RaftServer.@Nullable Division division() {
         try {
             RaftServer.Division division = server.getDivision(id);

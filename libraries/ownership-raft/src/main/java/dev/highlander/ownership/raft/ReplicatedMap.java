@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A small map that a Raft group replicates. Reads are linearizable on every node. The whole map is in each node's memory and
- * snapshots, so it suits thousands of entries, not millions.
+ * A small map that a Raft group replicates. Reads are linearizable on every node. The whole map is in each node's
+ * memory and snapshots, so it suits thousands of entries, not millions.
  */
 public final class ReplicatedMap {
     private final RaftReplica replica;
@@ -18,12 +18,12 @@ public final class ReplicatedMap {
         this.replica = replica;
     }
 
-    /** The entry with this key. */
+    /** Returns the entry with this key. */
     public CompletionStage<Optional<MapEntry>> get(String key) {
         return replica.read(state -> Optional.ofNullable(state.get(key)));
     }
 
-    /** The entries whose keys have this prefix, sorted by key. */
+    /** Returns the entries whose keys have this prefix, sorted by key. */
     public CompletionStage<List<MapEntry>> list(String prefix) {
         return replica.read(state -> state.list(prefix));
     }

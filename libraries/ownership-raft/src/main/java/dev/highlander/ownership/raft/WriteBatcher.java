@@ -15,11 +15,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts concurrent writes to the map into one log entry, which costs about as much as an entry with a single write. Thread-safe.
+ * Puts concurrent writes to the map into one log entry, which costs about as much as an entry with a single write.
+ * Thread-safe.
  *
  * <ol>
  * <li>A write is sent at once while fewer than {@value #PIPELINE} entries are in flight, so a lone writer never waits.
- * <li>Otherwise it waits until one of them is done, but no longer than {@link #LINGER}: an entry that hangs at a dead leader delays nobody.
+ * <li>Otherwise it waits until one of them is done, but no longer than {@link #LINGER}: an entry that hangs at a dead
+ *     leader delays nobody.
  * </ol>
  */
 final class WriteBatcher {

@@ -1,5 +1,6 @@
 /**
- * Leases without an external store: the processes form a Raft group. Start with {@link dev.highlander.ownership.raft.RaftNode}.
+ * Leases without an external store: the processes form a Raft group. Start with
+ * {@link dev.highlander.ownership.raft.RaftNode}.
  */
 @NullMarked
 @Supported

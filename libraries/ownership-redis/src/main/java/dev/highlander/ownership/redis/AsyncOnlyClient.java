@@ -15,8 +15,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client whose connections have no synchronous API. Lettuce generates that API as a proxy class with a method for each Redis command, which is the most
- * expensive step of a first connection and cannot be kept in a start-up cache.
+ * A client whose connections have no synchronous API. Lettuce generates that API as a proxy class with a method for
+ * each Redis command, which is the most expensive step of a first connection and cannot be kept in a start-up cache.
  */
 final class AsyncOnlyClient extends RedisClient {
     AsyncOnlyClient(ClientResources resources) {

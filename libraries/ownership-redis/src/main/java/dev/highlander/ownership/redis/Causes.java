@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
-/** What a failure of Lettuce really was. */
+/** Unwraps and classifies the exceptions of Lettuce, the Redis client. */
 final class Causes {
     private static final int DEEPEST = 10;
 

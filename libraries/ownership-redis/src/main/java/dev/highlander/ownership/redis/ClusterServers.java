@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The nodes of a cluster. A message published at one of them reaches whoever subscribes at any. */
+/**
+ * Connects to the nodes of a Redis Cluster. One subscription is enough, because the cluster forwards each published
+ * message to all nodes.
+ */
 final class ClusterServers implements Servers {
     private final ClientResources resources;
     private final RedisClusterClient client;

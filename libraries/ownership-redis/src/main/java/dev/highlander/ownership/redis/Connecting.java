@@ -32,13 +32,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** How Lettuce is set up: fail early, come back soon, keep nothing for later. */
+/**
+ * Configures Lettuce, the Redis client. While it is disconnected, commands fail at once instead of being buffered, and
+ * it reconnects with a short backoff.
+ */
 final class Connecting {
     private static final Duration TOPOLOGY_REFRESH = Duration.ofSeconds(5);
-    /** More requests under way than any process has leases. */
+    /** The limit of commands in flight, which is more than any process has leases. */
     private static final int MOST_UNDER_WAY = 1 << 17;
 
-    /** How long the threads stay for what Lettuce still does on the way out. */
+    /** How long Lettuce's threads may finish their work during a shutdown. */
     private static final int QUIET_MILLIS = 200;
 
     private Connecting() {}
@@ -57,7 +60,9 @@ final class Connecting {
         };
     }
 
-    /** From a few milliseconds to two seconds, at random, so that many processes don't come back all at once. */
+    /**
+     * Returns the reconnect backoff, from 20 ms to 2 s. It has jitter, so that processes do not all reconnect at once.
+     */
     static Delay backoff() {
         return Delay.fullJitter(Duration.ofMillis(20), Duration.ofSeconds(2), 20, TimeUnit.MILLISECONDS);
     }

@@ -17,15 +17,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Gathers what many electors submit one by one into few calls, and sees to it that every submission is answered in time.
+ * Combines the requests of many electors into few script calls, and fails requests that time out.
  *
- * <p>A call keeps the server from everything else while it lasts, so it carries {@value #STEPS_PER_CALL} steps (one or two
- * milliseconds) at most, more only if they are about one lease. Steps on one lease are never in two calls at the same flush, so that
- * a call which must be repeated can't be overtaken.
+ * <p>Redis serves no other client while a script runs. So a call has at most {@value #STEPS_PER_CALL} requests, which
+ * take one or two milliseconds, unless more than that concern a single lease. One flush never splits a lease's requests
+ * over two calls, because a retry could then reorder them.
  */
 final class Gatherer implements AutoCloseable {
     static final int STEPS_PER_CALL = 128;
-    /** With so many calls under way others' answers are awaited anyway, and a little gathering shortens the row. */
+    /** With this many calls in flight, even urgent requests are batched, because they would have to wait anyway. */
     private static final int BUSY = 16;
 
     private final Link<StatefulConnection<String, String>> link;
@@ -70,7 +70,7 @@ final class Gatherer implements AutoCloseable {
         link.current().whenComplete((connection, failure) -> startSweeping());
     }
 
-    /** One step and the place of its answer. */
+    /** One request, identified by its batch and its index there. */
     private record Step(Submission submission, int index) {
         LeaseRequest request() {
             return submission.batch.get(index);
@@ -85,7 +85,7 @@ final class Gatherer implements AutoCloseable {
         return answering;
     }
 
-    /** Takes a batch on its way. Never blocks. */
+    /** Queues a batch for sending. Never blocks. */
     Submission submit(List<LeaseRequest> batch) {
         Submission submission = new Submission(batch, time.nanos() + timeout.toNanos());
         boolean now;
@@ -278,7 +278,10 @@ final class Gatherer implements AutoCloseable {
         }
     }
 
-    /** Lets go of what was answered and fails what wasn't in time. All wait equally long, so the eldest are first. */
+    /**
+     * Removes completed batches, and fails those that have timed out. All have the same timeout, so the oldest come
+     * first.
+     */
     private void sweep() {
         List<Submission> late = new ArrayList<>();
         synchronized (this) {

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Runs work on the thread of the connection that answered last. A command has to get there anyway, so what is submitted until that thread
- * wakes can share one call without waiting for anything. Thread-safe.
+ * An executor that uses the I/O thread of the connection that responded last. A command has to pass through that thread
+ * anyway, so requests that arrive before it wakes can be batched without extra delay. Thread-safe.
  */
 final class IoThreads implements Executor {
     private final Set<EventExecutor> all = new CopyOnWriteArraySet<>();

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The script {@code lease.lua}, and how steps are written for it and its answers read. Pure. */
+/** Holds the script {@code lease.lua}, encodes lease requests as its arguments, and decodes its results. */
 final class LeaseScript {
-    /** What stands for the time that a lock without expiry remains. */
+    /** The remaining time that is reported for a lock without an expiry. */
     static final Duration WITHOUT_END = Duration.ofDays(1);
-    /** The token of a holder that is none of ours. */
+    /** The token that is reported for a lock of another program. */
     static final String FOREIGN_TOKEN = "foreign";
 
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -50,7 +50,7 @@ final class LeaseScript {
         return text;
     }
 
-    /** By what name a server that has it in its cache knows it. */
+    /** Returns the script's SHA-1, for {@code EVALSHA}. */
     String digest() {
         return digest;
     }
@@ -61,8 +61,8 @@ final class LeaseScript {
     }
 
     /**
-     * Writes the keys of some steps. The companion's key is in the slot of the lease's: names have no braces, so the lease's key is
-     * hashed as a whole, and of the companion's what stands in the braces.
+     * Returns the script's keys: for each request, the lease's key and its epoch key. The epoch key has the lease's key
+     * as its hash tag, so both are in the same cluster slot.
      */
     String[] keys(List<LeaseRequest> steps) {
         String[] keys = new String[2 * steps.size()];
@@ -225,7 +225,9 @@ final class LeaseScript {
         return millis < 0 ? WITHOUT_END : Duration.ofMillis(millis);
     }
 
-    /** Ours is {@code name#token}; another controller's may be any text, of which a name is made that people recognise. */
+    /**
+     * Parses {@code name#token}. Another program may have written any text, which is converted to a valid holder name.
+     */
     static HolderId holder(String text) {
         try {
             return HolderId.parse(text);

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One connection that shall always be there.
+ * Keeps one connection to Redis open.
  *
- * <p>Lettuce reconnects a connection that once came about; this brings the first one about, however long that takes, and replaces
- * one that leads to the wrong server.
+ * <p>Lettuce reconnects only after a first connection has succeeded. This class retries that first connection
+ * indefinitely, and replaces a connection that leads to the wrong server.
  *
- * @param <C> the connection
+ * @param <C> the connection type
  */
 final class Link<C extends AsyncCloseable> {
     private final Logger log;
@@ -41,9 +41,9 @@ final class Link<C extends AsyncCloseable> {
     private TimeSource.Cancellable retry = () -> {};
 
     /**
-     * Makes a link; {@link #open} begins.
+     * Creates a link, which connects when {@link #open} is called.
      *
-     * @param what what it is for and where it leads, for messages
+     * @param what the connection's purpose and address, for messages
      * @param connector begins to connect
      * @param opened told of each new connection before anybody else gets it
      * @param time clock for the pauses between attempts
@@ -97,7 +97,7 @@ final class Link<C extends AsyncCloseable> {
         });
     }
 
-    /** Lets a connection that leads to the wrong server go, and makes a new one. */
+    /** Closes a connection that leads to the wrong server, and opens a new one. */
     void replace(C wrong) {
         synchronized (this) {
             if (closed || !wrong.equals(now())) {
@@ -123,9 +123,9 @@ final class Link<C extends AsyncCloseable> {
     }
 
     /**
-     * Lets the connection go and makes no other. Idempotent.
+     * Closes the connection, and stops reconnecting. Idempotent.
      *
-     * @return completes when it is gone, and so is the attempt that is under way
+     * @return completes when the connection and any attempt in flight have ended
      */
     CompletionStage<Void> close() {
         CompletableFuture<C> last;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A server alone, one endpoint for all slots of a cluster, or the primary that sentinels name whenever a connection is made. */
+/**
+ * Connects to one Redis server at a time. That is a standalone server, a single endpoint in front of a cluster, or the
+ * primary that the sentinels name for each new connection.
+ */
 final class OneServer implements Servers {
     private final ClientResources resources;
     private final RedisClient client;

@@ -19,15 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the {@link FailoverWait} on a primary that was a replica, or that has just started. Thread-safe.
+ * Detects that a Redis server has been promoted or restarted, and then delays grants with a {@link FailoverWait}.
+ * Thread-safe.
  *
  * <ol>
- * <li>After any new connection, a server is asked for {@code INFO} before the next acquisition. One that was promoted has a
- * second replication id.
- * <li>The first process to see that sets a key with the server's new id, whose age tells all others how long ago it was.
- * <li>Any other server is waited out from its start, since it may be empty or have loaded an old snapshot. Only an append-only file has
- * the latest grants; with one, a key tells when the server first started with that file.
- * <li>If a connection was made during a call, the call may have reached another server, and fails if it has.
+ * <li>After each new connection, the server's {@code INFO} is read before the next acquisition. A promoted replica has
+ *     a second replication id there.
+ * <li>The first process that notices a promotion writes a key with the server's new id. The key's age tells the other
+ *     processes how long ago that was.
+ * <li>For any other server, the wait counts from its start, because it may be empty or have loaded an old snapshot.
+ *     Only an append-only file keeps the latest grants. If the server has one, a key records when it first started with
+ *     that file.
+ * <li>If the client reconnected during a call and reached another server, the call fails.
  * </ol>
  */
 final class Promotions {
@@ -68,7 +71,7 @@ final class Promotions {
         connections.incrementAndGet();
     }
 
-    /** For a store that is idle, whose next lock should not have to wait for a failover of long ago. */
+    /** Checks for a failover. An idle store calls it too, so that the wait is over before its next lock. */
     void examineAll(StatefulConnection<String, String> connection) {
         for (int group : servers.oneGroupOfEachNode()) {
             var ignored = server(connection, group).whenComplete((server, failure) -> {

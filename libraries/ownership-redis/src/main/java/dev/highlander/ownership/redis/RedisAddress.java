@@ -9,13 +9,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a Redis is, read from a URI.
+ * A parsed Redis URI.
  *
- * @param kind how its servers stand together
+ * @param kind the topology: standalone, Sentinel or Cluster
  * @param tls whether connections are encrypted
  * @param user the ACL user; null for the default one
- * @param password its password; null if none is asked for
- * @param hosts the server, the sentinels, or the cluster nodes to begin with; at least one
+ * @param password the user's password; null if there is none
+ * @param hosts the server, the sentinels, or the cluster's seed nodes; at least one
  * @param database the number of the database
  * @param master the name by which sentinels know the primary; null unless there are sentinels
  */
@@ -26,7 +26,7 @@ record RedisAddress(Kind kind, boolean tls, @Nullable String user, @Nullable Str
     private static final Map<String, Kind> KINDS = Map.of("redis", Kind.ALONE, "redis-sentinel", Kind.SENTINEL,
             "redis-cluster", Kind.CLUSTER);
 
-    /** How the servers stand together. */
+    /** The topology of the servers. */
     enum Kind {
         ALONE(6379), SENTINEL(26379), CLUSTER(6379);
 

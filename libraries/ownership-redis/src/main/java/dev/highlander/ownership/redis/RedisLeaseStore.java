@@ -22,24 +22,30 @@ import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases in Redis 6.2 or later ({@code storageType: redis}): a single server, Sentinel or Cluster. Thread-safe; never blocks.
+ * A lease store in Redis 6.2 or later ({@code storageType: redis}), on a single server, with Sentinel or in a cluster.
+ * Thread-safe; never blocks.
+ *
+ * <pre>{@code
+ * var config = RedisLeaseStoreConfig.builder("redis://localhost:6379").keyPrefix("shop:").build();
+ * Highlander highlander = Highlander.builder().open(time -> RedisLeaseStore.open(config, time));
+ * }</pre>
  *
  * <ol>
  * <li>A Lua script executes each request atomically. One call carries a few milliseconds' worth of requests at most.
- * <li>Leases expire by the server's {@code TIME}, which is a wall clock. If it is stepped forward, leases end early and two
- * processes may own one; if back, they end late. Let it be slewed.
- * <li>The hash {@code {lease}:epoch} holds the epoch and the latest holder, and never expires. Each lease name costs about 200
- * bytes for good, unless it ends with {@code .ephemeral}.
+ * <li>Leases expire by the server's {@code TIME}, which is a wall clock. If it is stepped forward, leases end early and
+ *     two processes may own one; if back, they end late. Configure NTP to adjust that clock gradually.
+ * <li>The hash {@code {lease}:epoch} holds the epoch and the latest holder, and never expires. Each lease name costs
+ *     about 200 bytes for good, unless it ends with {@code .ephemeral}.
  * <li>Late and repeated requests follow the rules of {@code LeaseTable}.
  * </ol>
  *
  * <p>The lease's key holds the same JSON as the lock of the Go k8-highlander, so the two exclude each other on
- * {@code highlander-leader-lock:<tenant>}. Each side renews and deletes only a value with its own id. A Go controller's lock is
- * reported with the token {@value LeaseScript#FOREIGN_TOKEN}. It has no epoch, so its writes are not fenced.
+ * {@code highlander-leader-lock:<tenant>}. Each side renews and deletes only a value with its own id. A Go controller's
+ * lock is reported with the token {@value LeaseScript#FOREIGN_TOKEN}. It has no epoch, so its writes are not fenced.
  *
  * <p><strong>Replication is asynchronous.</strong> A failover may lose an acknowledged grant. The new primary therefore
- * grants nothing for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second
- * holder of the same one, and the elector reports an {@code EpochRegression}. {@link RedisLeaseStoreConfig.Builder#replicas}
+ * grants nothing for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second holder
+ * of the same one, and the elector reports an {@code EpochRegression}. {@link RedisLeaseStoreConfig.Builder#replicas}
  * makes this rare, but not impossible. {@code docs/libraries/ownership-redis.md} lists the server settings.
  *
  * <p>While Redis is unreachable, requests fail at once. One that was already sent fails after the command timeout.
@@ -111,8 +117,8 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     }
 
     /**
-     * Whether the store is connected and its last request got a response, for health checks. With Redis Cluster, this
-     * means that at least one node responds.
+     * Returns whether the store is connected and its last request got a response, for health checks. With Redis
+     * Cluster, this means that at least one node responds.
      */
     public boolean isConnected() {
         StatefulConnection<String, String> connection = link.now();
@@ -120,8 +126,8 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     }
 
     /**
-     * The fields of the server's {@code INFO}, from any one node in a cluster. Fails if the server is unreachable or
-     * the user lacks permission.
+     * Returns the fields of the server's {@code INFO}, from any one node in a cluster. Fails if the server is
+     * unreachable or the user lacks permission.
      */
     public CompletionStage<Map<String, String>> serverInfo() {
         return link.current().thenCompose(servers::info).thenApply(ServerAdvice::read);
@@ -140,13 +146,16 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
                 .findFirst());
     }
 
-    /** Whether releases are being received by pub/sub; otherwise leases are polled. The first call, or {@link #changes}, subscribes. */
+    /**
+     * Returns whether releases are being received by pub/sub; otherwise leases are polled. The first call, or
+     * {@link #changes}, subscribes.
+     */
     public boolean isSubscribed() {
         return wakeUps.isSubscribed();
     }
 
     /**
-     * The former name.
+     * This method has been renamed.
      *
      * @deprecated use {@link #isSubscribed}
      */

@@ -92,30 +92,31 @@ public final class RedisLeaseStoreConfig {
     }
 
     /**
-     * The defaults for the Redis at a URI.
+     * Returns the defaults for the Redis at a URI.
      *
-     * @throws IllegalArgumentException naming the URI without its password, and what was expected
+     * @throws IllegalArgumentException if the URI is invalid; the message omits the password
      */
     public static RedisLeaseStoreConfig of(String uri) {
         return builder(uri).build();
     }
 
     /**
-     * A builder with the defaults for the Redis at a URI.
+     * Returns a builder with the defaults for the Redis at a URI.
      *
-     * @throws IllegalArgumentException naming the URI without its password, and what was expected
+     * @throws IllegalArgumentException if the URI is invalid; the message omits the password
      */
     public static Builder builder(String uri) {
         return new Builder(RedisAddress.parse(uri));
     }
 
     /**
-     * A builder from the controller's settings {@code redis.addr}, {@code redis.password} and {@code redis.db}.
+     * Returns a builder from the controller's settings {@code redis.addr}, {@code redis.password} and {@code redis.db}.
      *
-     * @param addr {@code host:port}, or a URI, whose own password and database then count
-     * @param password the password; empty if none is asked for
+     * @param addr {@code host:port} or a URI; a URI's own password and database take precedence
+     * @param password the password; empty if there is none
      * @param database the number of the database
-     * @throws IllegalArgumentException naming the field, its value and what was expected
+     * @throws IllegalArgumentException if a setting is invalid; the message gives the field, its value and what was
+     *     expected
      */
     public static Builder ofHighlander(String addr, String password, int database) {
         if (addr.contains("://")) {
@@ -131,7 +132,7 @@ public final class RedisLeaseStoreConfig {
         return new Builder(password.isEmpty() ? read : read.withCredentials(null, password));
     }
 
-    /** The URI of the servers, without the password. */
+    /** Returns the URI of the servers, without the password. */
     public String uri() {
         return address.toString();
     }
@@ -211,7 +212,7 @@ public final class RedisLeaseStoreConfig {
         return clusterName;
     }
 
-    /** The timeout of a command. */
+    /** Returns the timeout of a command. */
     public Duration commandTimeout() {
         return commandTimeout;
     }
@@ -228,20 +229,20 @@ public final class RedisLeaseStoreConfig {
         return gather;
     }
 
-    /** The number of replicas that must acknowledge a grant, renewal or release. */
+    /** Returns the number of replicas that must acknowledge a grant, renewal or release. */
     public int replicas() {
         return replicas;
     }
 
     /**
-     * The pub/sub channel for releases: {@code <keyPrefix>highlander-leases@<database>}. It names the database, because Redis
-     * shares channels among all of them.
+     * Returns the pub/sub channel for releases: {@code <keyPrefix>highlander-leases@<database>}. It names the database,
+     * because Redis shares channels among all of them.
      */
     public String channel() {
         return keyPrefix + "highlander-leases@" + address.database();
     }
 
-    /** Everything but the secrets. */
+    /** Describes the settings without secrets. */
     @Override
     public String toString() {
         return address + " keyPrefix='" + keyPrefix + "' clusterName='" + clusterName + "' commandTimeout="
@@ -255,7 +256,7 @@ public final class RedisLeaseStoreConfig {
         return value;
     }
 
-    /** Starts from the defaults. */
+    /** Builds a {@link RedisLeaseStoreConfig}. Every setting has a default. */
     public static final class Builder {
         private RedisAddress address;
         private @Nullable String sentinelUser;
@@ -284,7 +285,7 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * The credentials for the data nodes.
+         * Sets the credentials for the data nodes.
          *
          * @param user the ACL user; null for the default one
          * @param password its password
@@ -294,13 +295,13 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** The ACL user for the data nodes. The password stays as it is. */
+        /** Sets the ACL user for the data nodes. The password stays as it is. */
         public Builder user(String user) {
             return credentials(user, Objects.requireNonNullElse(address.password(), ""));
         }
 
         /**
-         * The credentials for the sentinels; none by default.
+         * Sets the credentials for the sentinels; none by default.
          *
          * @param user the ACL user; null for the default one
          * @param password its password
@@ -311,14 +312,14 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** The trusted CA certificates, as a PEM file; the JDK's trust store by default. */
+        /** Sets the trusted CA certificates, as a PEM file; the JDK's trust store by default. */
         public Builder trustedCertificates(Path pem) {
             trustedCertificates = pem;
             return this;
         }
 
         /**
-         * The client certificate for mTLS.
+         * Sets the client certificate for mTLS.
          *
          * @param pem the certificate and its chain, a PEM file
          * @param key its private key in PKCS#8 without a password, a PEM file
@@ -330,7 +331,7 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * The client certificate and trusted CAs, from initialised factories. PEM files that are also given take
+         * Sets the client certificate and trusted CAs, from initialised factories. PEM files that are also given take
          * precedence.
          */
         public Builder tls(KeyManagerFactory keys, TrustManagerFactory trust) {
@@ -339,39 +340,45 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** Whether a server's certificate must name its host; true by default. It must be trusted in any case. */
+        /** Sets whether a server's certificate must name its host; true by default. It must be trusted in any case. */
         public Builder verifyHostName(boolean value) {
             return verifyMode(value ? SslVerifyMode.FULL : SslVerifyMode.CA);
         }
 
-        /** How much of a server's certificate is verified; everything by default. */
+        /** Sets how much of a server's certificate is verified; everything by default. */
         public Builder verifyMode(SslVerifyMode value) {
             verifyMode = value;
             return this;
         }
 
         /**
-         * Supplies the login for the data nodes, such as a short-lived token, in place of a fixed password. It is asked for each new
-         * connection. If it streams credentials, open connections log in again with each.
+         * Supplies the login for the data nodes, such as a short-lived token, in place of a fixed password. It is asked
+         * for each new connection. If it streams credentials, open connections log in again with each.
          */
         public Builder credentialsProvider(RedisCredentialsProvider value) {
             credentialsProvider = value;
             return this;
         }
 
-        /** As {@link #credentialsProvider}, for the sentinels. */
+        /** Like {@link #credentialsProvider}, for the sentinels. */
         public Builder sentinelCredentialsProvider(RedisCredentialsProvider value) {
             sentinelCredentialsProvider = value;
             return this;
         }
 
-        /** Copies the TLS options and the protocol version of the application's Lettuce client. Certificates set here take precedence. */
+        /**
+         * Copies the TLS options and the protocol version of the application's Lettuce client. Certificates set here
+         * take precedence.
+         */
         public Builder clientOptions(ClientOptions value) {
             clientOptions = value;
             return this;
         }
 
-        /** Copies the address resolvers and the Netty customizer of the application's Lettuce client. The store keeps its own threads. */
+        /**
+         * Copies the address resolvers and the Netty customizer of the application's Lettuce client. The store keeps
+         * its own threads.
+         */
         public Builder clientResources(ClientResources value) {
             clientResources = value;
             return this;
@@ -383,28 +390,31 @@ public final class RedisLeaseStoreConfig {
             return this;
         }
 
-        /** The prefix of every key and of the channel. It is empty by default, so that the Go controller finds the same keys. */
+        /**
+         * Sets the prefix of every key and of the channel. It is empty by default, so that the Go controller finds the
+         * same keys.
+         */
         public Builder keyPrefix(String value) {
             keyPrefix = value;
             return this;
         }
 
-        /** The {@code clusterName} in a lease's value; {@code default} by default. */
+        /** Sets the {@code clusterName} in a lease's value; {@code default} by default. */
         public Builder clusterName(String value) {
             clusterName = value;
             return this;
         }
 
         /**
-         * The timeout of a command: 10 ms to a minute, 1 s by default. Keep it well under a third of the shortest TTL, so that a failed
-         * renewal can be retried. A connection that is silent for twice as long is replaced.
+         * Sets the timeout of a command: 10 ms to a minute, 1 s by default. Keep it well under a third of the shortest
+         * TTL, so that a failed renewal can be retried. A connection that is silent for twice as long is replaced.
          */
         public Builder commandTimeout(Duration value) {
             commandTimeout = value;
             return this;
         }
 
-        /** The connect timeout: 10 ms to a minute. By default it is 2 s for the socket, and 4 s with the login. */
+        /** Sets the connect timeout: 10 ms to a minute. By default it is 2 s for the socket, and 4 s with the login. */
         public Builder connectTimeout(Duration value) {
             connectTimeout = value;
             loginTimeout = value;
@@ -412,8 +422,8 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * How long a renewal may wait to be batched with others: 0 to a quarter of the command timeout, 5 ms by default. Other requests
-         * wait only while many are in flight.
+         * Sets how long a renewal may wait to be batched with others: 0 to a quarter of the command timeout, 5 ms by
+         * default. Other requests wait only while many are in flight.
          */
         public Builder batchWindow(Duration value) {
             gather = value;
@@ -421,7 +431,7 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * The former name.
+         * This method has been renamed.
          *
          * @deprecated use {@link #batchWindow}
          */
@@ -432,9 +442,9 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * How many replicas must have a grant, renewal, release or advance before it is answered (Redis' {@code WAIT}): 0, the
-         * default, to 100. If there are fewer after half of the command's timeout, the request fails, although it may have been
-         * executed.
+         * Sets how many replicas must have a grant, renewal, release or advance before it is answered (Redis'
+         * {@code WAIT}): 0, the default, to 100. If there are fewer after half of the command's timeout, the request
+         * fails, although it may have been executed.
          */
         public Builder replicas(int value) {
             replicas = value;
@@ -444,7 +454,8 @@ public final class RedisLeaseStoreConfig {
         /**
          * Validates and builds the configuration.
          *
-         * @throws IllegalArgumentException naming the field, its value and what was expected
+         * @throws IllegalArgumentException if a setting is invalid; the message gives the field, its value and what was
+         *     expected
          */
         public RedisLeaseStoreConfig build() {
             return new RedisLeaseStoreConfig(this);

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Sends steps whose keys are in one place as one call of the script. */
+/**
+ * Sends lease requests to Redis as one call of the Lua script. In a cluster, their keys must be in the same hash slot.
+ */
 final class ScriptCalls {
     private final Servers servers;
     private final LeaseScript script;
@@ -34,9 +36,9 @@ final class ScriptCalls {
     /**
      * Calls the script.
      *
-     * @param connection the way there
-     * @param group the place of all the steps' keys
-     * @param steps what to do, in order
+     * @param connection the connection to Redis
+     * @param group the group that all keys belong to; see {@link Servers#group}
+     * @param steps the requests, in order
      * @return the raw answers, one for each step
      */
     CompletionStage<List<Object>> call(StatefulConnection<String, String> connection, int group,
@@ -53,7 +55,7 @@ final class ScriptCalls {
         });
     }
 
-    /** Whether something was given, prolonged or given up. Who is only told how things are needs no replica. */
+    /** Whether any request changed a lease. Reads need not wait for replicas. */
     private static boolean changed(List<LeaseRequest> steps, List<Object> answers) {
         for (int i = 0; i < steps.size(); i++) {
             if (steps.get(i) instanceof LeaseRequest.Advance || LeaseScript.isChange(answers.get(i))) {

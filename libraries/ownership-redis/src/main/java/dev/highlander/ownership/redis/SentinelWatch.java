@@ -9,10 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the sentinels' {@code +switch-master}. A primary that they have replaced goes on accepting writes until they reach it, which
- * may be never, so its connection gives no sign.
+ * Detects a Sentinel failover by subscribing to {@code +switch-master}.
  *
- * <p>Listens to every sentinel: a new connection asks the first one that answers, and each announces the switch once it knows of it.
+ * <p>The connection to the old primary does not show a failover, because that server accepts writes until the sentinels
+ * reach it, which may never happen. This class subscribes to every sentinel, because each learns of the failover at a
+ * different time, and a new connection may ask any of them.
  */
 final class SentinelWatch {
     private static final Logger log = LoggerFactory.getLogger(SentinelWatch.class);
@@ -24,7 +25,7 @@ final class SentinelWatch {
     private final AtomicBoolean everSubscribed = new AtomicBoolean();
 
     /**
-     * Makes one, which has nothing to do for an address without sentinels.
+     * Creates a watch, which does nothing if the address has no sentinels.
      *
      * @param switched run when the primary has changed, or may have; must not block
      */

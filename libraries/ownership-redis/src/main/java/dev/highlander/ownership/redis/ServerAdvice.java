@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks once whether a server is set up so that it keeps its promises, as far as we are permitted to see. */
+/**
+ * Logs a warning, once, if the Redis server's settings could lose leases or epochs, as an eviction policy does. The
+ * check is skipped if the user may not run {@code INFO}.
+ */
 final class ServerAdvice {
     private static final Logger log = LoggerFactory.getLogger(ServerAdvice.class);
 
@@ -46,7 +49,7 @@ final class ServerAdvice {
         }
     }
 
-    /** Lines {@code name:value}. */
+    /** Parses the {@code name:value} lines of {@code INFO}. */
     static Map<String, String> read(String info) {
         return info.lines().filter(line -> line.indexOf(':') > 0).collect(Collectors.toMap(
                 line -> line.substring(0, line.indexOf(':')), line -> line.substring(line.indexOf(':') + 1).strip(),

@@ -6,7 +6,7 @@ import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The Redis at an address: one server at a time, alone or chosen by sentinels, or the nodes of a cluster. */
+/** Opens connections to Redis, and hides whether it is a standalone server, a Sentinel setup or a cluster. */
 sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers {
     /** Begins to connect for commands. */
     CompletionStage<StatefulConnection<String, String>> connect();
@@ -14,7 +14,7 @@ sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers
     /** Begins to connect for publish/subscribe. */
     CompletionStage<StatefulRedisPubSubConnection<String, String>> connectForMessages();
 
-    /** By what keys may share a call: one group has one number. */
+    /** Returns a key's group. Only keys of the same group may be used in one script call. */
     int group(String key);
 
     /** Groups keys by their hash slot from now on, because the server has refused a call with keys of several slots. */
@@ -37,16 +37,16 @@ sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers
     CompletionStage<RedisClusterAsyncCommands<String, String>> commands(StatefulConnection<String, String> connection,
             int group, boolean alone);
 
-    /** Asks a server, any one, what it says of itself. */
+    /** Runs {@code INFO} on any one server. */
     CompletionStage<String> info(StatefulConnection<String, String> connection);
 
-    /** Looks again where the keys are, if there is more than one place. */
+    /** Refreshes the topology, if this is a cluster. */
     void refresh();
 
     /** Whether a connection may lead to a server that isn't the primary any more. */
     boolean mayBeDemoted();
 
-    /** Lets everything go, without waiting. */
+    /** Closes all connections, without waiting. */
     @Override
     void close();
 }

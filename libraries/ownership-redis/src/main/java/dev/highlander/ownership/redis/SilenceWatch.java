@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a connection on which something was sent and nothing at all came back for a while, so that a new one is made.
+ * Closes a connection that has received no data for too long after a request, so that the client reconnects.
  *
- * <p>A server that vanishes without a word leaves a connection that TCP itself gives up after a quarter of an hour.
+ * <p>If a server disappears without closing its connections, TCP would take about 15 minutes to notice.
  */
 final class SilenceWatch extends ChannelDuplexHandler {
     private static final Logger log = LoggerFactory.getLogger(SilenceWatch.class);

@@ -9,10 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A batch on its way: its answers may come from several calls, and its failure from any. */
+/**
+ * Collects the responses to one submitted batch of lease requests. The batch may be split over several script calls,
+ * and fails if any of them fails.
+ */
 final class Submission {
     final List<LeaseRequest> batch;
-    /** When it has waited long enough, by the time source. */
+    /** When the batch times out, by the time source. */
     final long deadline;
 
     // Each element is written by one call, before it counts down.
@@ -35,7 +38,7 @@ final class Submission {
         return result.isDone();
     }
 
-    /** Whether somebody waits for the lease meanwhile, who must not wait for others' requests. */
+    /** Whether the batch has any request other than a renewal, and so should be sent without delay. */
     boolean isUrgent() {
         for (LeaseRequest request : batch) {
             if (!(request instanceof LeaseRequest.Renew)) {

@@ -11,10 +11,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stays subscribed to one channel, on a connection of its own. Redis does not repeat what was published while the connection was away. */
+/**
+ * Keeps a subscription to one pub/sub channel, on a dedicated connection. Messages that are published while it is
+ * disconnected are lost.
+ */
 final class Subscriber {
     private static final Logger log = LoggerFactory.getLogger(Subscriber.class);
-    /** How often a connection on which little is heard is asked whether it is there. */
+    /** How often the connection is pinged. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(3);
 
     /** Called on Lettuce's threads; must not block. */
@@ -37,9 +40,9 @@ final class Subscriber {
     private volatile TimeSource.Cancellable heartbeat = () -> {};
 
     /**
-     * Makes one; {@link #open} begins.
+     * Creates a subscriber, which connects when {@link #open} is called.
      *
-     * @param what what it is for and where it leads, for messages
+     * @param what the connection's purpose and address, for messages
      */
     Subscriber(String what, Supplier<CompletionStage<StatefulRedisPubSubConnection<String, String>>> connector,
             String channel, Listener listener, TimeSource time) {
@@ -109,7 +112,7 @@ final class Subscriber {
         });
     }
 
-    /** A request now and then, so that silence is noticed; and another try if the subscription was refused. */
+    /** Sends a heartbeat to detect a dead connection, and retries a subscription that was refused. */
     private void beat() {
         if (closed) {
             return;

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells those who wait that a lease has become free, by one channel on one connection for all of them.
+ * Notifies waiting candidates when a lease is released, through Redis pub/sub.
  *
- * <p>One channel with names in its messages, not a channel for each lease: who waits for ten thousand leases would have to subscribe
- * ten thousand times after each reconnect, and the server to remember it, while a message that nobody here waits for costs one look
- * into a hash table. A call of the script publishes once, however many leases it frees.
+ * <p>All leases share one channel, and each message lists the leases that one script call has freed. With a channel for
+ * each lease, a process that waits for ten thousand leases would have to subscribe ten thousand times after each
+ * reconnect. Ignoring an irrelevant name costs only a hash lookup.
  *
- * <p>What was freed while the connection was away is not told by Redis. So everybody is woken once whenever it is back.
+ * <p>Redis does not replay missed messages, so all candidates are notified once after a reconnect.
  */
 final class WakeUps {
     private static final Logger log = LoggerFactory.getLogger(WakeUps.class);
@@ -117,7 +117,7 @@ final class WakeUps {
         }
     }
 
-    /** One registration; its identity is what ends it. */
+    /** One subscription. It is compared by identity, so the same listener can subscribe twice. */
     private static final class Watcher {
         final Consumer<LeaseName> listener;
         volatile boolean ended;

@@ -1,4 +1,4 @@
-/** Leases in Redis: {@link dev.highlander.ownership.redis.RedisLeaseStore}. */
+/** The lease store for Redis: {@link dev.highlander.ownership.redis.RedisLeaseStore}. */
 @NullMarked
 @Supported
 package dev.highlander.ownership.redis;

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What all stores know about their database: the schema of their tables, and how to explain its errors. */
+/**
+ * The base class through which each PostgreSQL store finds the schema of its tables and turns SQL errors into messages.
+ */
 public abstract class Database {
     private final boolean schemaConfigured;
     private final Duration responseTimeout;

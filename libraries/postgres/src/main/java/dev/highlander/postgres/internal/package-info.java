@@ -1,4 +1,7 @@
-/** What the PostgreSQL stores share. No API: it may change in any release. */
+/**
+ * Schema and error handling that the PostgreSQL stores share. This package is not part of the API, and may change in
+ * any release.
+ */
 @NullMarked
 package dev.highlander.postgres.internal;
 

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a kubeconfig's credential plugin, by the protocol of {@code client.authentication.k8s.io}.
  *
- * <p>Nothing that the plugin prints is logged or quoted, since either stream may hold the token. Its standard error, where it prompts for a
- * login, is shown only to a person at a terminal.
+ * <p>Nothing that the plugin prints is logged or quoted, since either stream may hold the token. Its standard error,
+ * where it prompts for a login, is shown only to a person at a terminal.
  */
 final class ExecPlugin implements Supplier<Credential> {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -32,10 +32,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads kubeconfigs as kubectl does. fabric8 merges the files; what it ignores or gets wrong is done here: credential plugins,
- * {@code tokenFile}, impersonation, {@code proxy-url}, and the algorithm of a PKCS#8 key.
+ * Reads kubeconfigs as kubectl does. fabric8 merges the files; this class adds what fabric8 ignores or handles
+ * differently: credential plugins, {@code tokenFile}, impersonation, {@code proxy-url}, and the algorithm of a PKCS#8
+ * key.
  *
- * <p>Every method throws {@link KubeconfigException} for what cannot be used.
+ * <p>Every method throws {@link KubeconfigException} if the kubeconfig is invalid or its credentials cannot be
+ * obtained.
  */
 public final class Kubeconfigs {
     private static final Map<String, Integer> PROXY_PORTS = Map.of("http", 80, "https", 443, "socks5", 1080);
@@ -102,7 +104,7 @@ public final class Kubeconfigs {
         return new Kubeconfigs(List.of(file), false).complete(clock);
     }
 
-    /** The server of a file's current context, without fetching credentials. */
+    /** Returns the server of a file's current context, without fetching credentials. */
     public static String server(Path file) {
         return new Kubeconfigs(List.of(file), false).config.getMasterUrl();
     }

@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes HTTP clients that replace a connection whose packets are lost. HTTP/2 carries every request and watch over one connection, and TCP
- * takes a quarter of an hour to give it up.
+ * Creates HTTP clients that detect a dead connection to the API server and replace it. HTTP/2 carries every request and
+ * watch over one connection, and TCP takes a quarter of an hour to notice that its packets are being dropped.
  *
  * <pre>{@code
  * new KubernetesClientBuilder().withConfig(config)
  *         .withHttpClientFactory(new ReconnectingClientFactory(HttpClientUtils.getHttpClientFactory(), lease)).build();
  * }</pre>
  *
- * <p>A client asks for {@code /version} every third of a lease. If no response of any kind comes within the other two thirds, all its
- * connections are replaced, and its requests and watches fail so that their owners repeat them.
+ * <p>A client asks for {@code /version} every third of a lease. If no response of any kind comes within the other two
+ * thirds, all its connections are replaced, and its requests and watches fail so that their owners repeat them.
  */
 public final class ReconnectingClientFactory implements HttpClient.Factory {
     private final HttpClient.Factory transport;
@@ -45,7 +45,7 @@ public final class ReconnectingClientFactory implements HttpClient.Factory {
         this.lease = lease;
     }
 
-    /** For requests that do not go to the API server, such as those to an OIDC provider. */
+    /** Returns a plain builder, for requests that do not go to the API server, such as those to an OIDC provider. */
     @Override
     public HttpClient.Builder newBuilder() {
         return transport.newBuilder();

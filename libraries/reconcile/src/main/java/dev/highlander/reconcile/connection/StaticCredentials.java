@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token and the client certificate that are written in a kubeconfig, read again so that a renewal needs no restart. While the file
- * cannot be used, the last good ones stay. Not thread-safe.
+ * Rereads the token and client certificate from a kubeconfig, so that renewed credentials need no restart. If the file
+ * is unreadable or invalid, the last valid credentials stay in use. Not thread-safe.
  */
 final class StaticCredentials implements Supplier<Credential> {
     /** How long what was read from a file is used, as in client-go. */

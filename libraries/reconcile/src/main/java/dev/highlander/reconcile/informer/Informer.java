@@ -84,7 +84,7 @@ public final class Informer<T extends HasMetadata> {
     }
 
     /**
-     * Whether the cache holds all objects of the given shard.
+     * Returns whether the cache holds all objects of the given shard.
      *
      * @throws IllegalStateException if the informer was not built with {@link Informers.Source#part}
      */

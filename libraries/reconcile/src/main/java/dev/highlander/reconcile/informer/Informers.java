@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An informer that cannot reach the API server, at startup or later, retries with backoff until it is closed.
  * Thread-safe.
+ *
+ * <pre>{@code
+ * Informers informers = new Informers();
+ * Informer<Pod> pods = informers.watch(client, Pod.class).withLabel("app", "shop").start();
+ * if (informers.awaitSync(Duration.ofMinutes(1))) {
+ *     System.out.println(pods.list().size());
+ * }
+ * }</pre>
  */
 public final class Informers implements AutoCloseable {
     /** Guarded by this. */
@@ -97,7 +105,7 @@ public final class Informers implements AutoCloseable {
         return CompletableFuture.allOf(informers.stream().map(Informer::synced).toArray(CompletableFuture[]::new));
     }
 
-    /** Whether every informer started so far has cached its initial list and delivered it to every handler. */
+    /** Returns whether every informer started so far has cached its initial list and delivered it to every handler. */
     public synchronized boolean synced() {
         return informers.stream().map(Informer::synced)
                 .allMatch(future -> future.isDone() && !future.isCompletedExceptionally());
@@ -213,7 +221,10 @@ public final class Informers implements AutoCloseable {
             return this;
         }
 
-        /** Calls {@code action} with each object that a {@link #limit} drops after the handlers have seen it, on their thread; it must not block. */
+        /**
+         * Calls {@code action} with each object that a {@link #limit} drops after the handlers have seen it, on their
+         * thread; it must not block.
+         */
         public Source<T> onDrop(Consumer<? super T> action) {
             dropped = action;
             return this;

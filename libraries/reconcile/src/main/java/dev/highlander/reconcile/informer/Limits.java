@@ -8,7 +8,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 
-/** Decides which objects an informer drops. An object counts against the first limit that applies to it. Thread-safe. */
+/**
+ * Decides which objects an informer drops. An object counts against the first limit that applies to it. Thread-safe.
+ */
 final class Limits<T extends HasMetadata> {
     /** Keeps at most {@code most} objects that match the predicate. */
     record Limit<T>(Predicate<? super T> applies, int most) {}

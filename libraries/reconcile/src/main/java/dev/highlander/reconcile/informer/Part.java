@@ -5,7 +5,7 @@ public interface Part {
     /** Returns a {@code shardSelector} (KEP-5866) for this shard. It may select a superset. */
     String selector();
 
-    /** Whether the object with this UID belongs to the shard. */
+    /** Returns whether the object with this UID belongs to the shard. */
     boolean has(String uid);
 
     /** Returns the set difference, or null if it is empty. */

@@ -9,7 +9,7 @@ public final class Responses {
     private Responses() {}
 
     /**
-     * The object in a response. It has no {@code managedFields}, and must not be changed.
+     * Returns the object in a response. It has no {@code managedFields}, and must not be changed.
      *
      * @throws KubernetesClientException if the body is no such object
      */

@@ -4,7 +4,10 @@ import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Returns true at most once in five minutes. Used by one informer's thread. */
+/**
+ * Tells an informer when its periodic relist is due, which is at most once in five minutes. Only that informer's thread
+ * uses it.
+ */
 final class ResyncTimer implements BooleanSupplier {
     private static final Duration PERIOD = Duration.ofMinutes(5);
 

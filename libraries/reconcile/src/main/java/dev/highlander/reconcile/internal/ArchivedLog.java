@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies one attempt's log in a node's archive of host programs' logs. All of it is in the name of the log's folder.
+ * Identifies the archived log of one attempt of a host program. All fields are encoded in the name of the log's
+ * directory on the node.
  *
  * @param run empty for a worker
  * @param restart how many attempts its pod had made before

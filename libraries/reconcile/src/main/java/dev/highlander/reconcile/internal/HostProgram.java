@@ -15,10 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a controller asks a node of the embedded cluster to run a container as a program of the machine.
+ * The settings with which a node of the embedded cluster runs a pod as a host program, which is a plain process without
+ * a container.
  *
- * <p>The pod selects {@link #NODE_LABEL}, and the settings are variables of the container. Annotations would not do:
- * whoever may patch a pod could then change its user.
+ * <p>The pod selects {@link #NODE_LABEL}, and carries the settings as environment variables. They are not annotations,
+ * because anyone who may patch a pod could then change its user.
  *
  * @param user the name of the account; empty for the node's own
  * @param envFile the path of a file of variables; empty for none

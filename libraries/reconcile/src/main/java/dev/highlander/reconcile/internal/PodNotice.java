@@ -9,7 +9,10 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The pod conditions by which a node of the embedded cluster tells the controller what a kubelet has no field for. */
+/**
+ * Custom pod conditions. A node of the embedded cluster uses them to report facts for which the standard pod status has
+ * no field.
+ */
 public enum PodNotice {
     /** A run's command has exited, and the run waits for the processes that it has started. */
     PROCESSES_REMAIN("ProcessesRemain"),

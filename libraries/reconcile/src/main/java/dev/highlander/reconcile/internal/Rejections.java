@@ -2,7 +2,7 @@ package dev.highlander.reconcile.internal;
 
 import io.fabric8.kubernetes.client.KubernetesClientException;
 
-/** Rejections by the API server that every controller treats alike. */
+/** Recognizes errors from the API server that all controllers handle in the same way. */
 public final class Rejections {
     private Rejections() {}
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>Its node claims it by a conditional write of its status, and starts nothing before that has succeeded.
  * <li>A node does not claim a pod that is being deleted.
- * <li>So a pod that is deleted without a claim has never started. It is <em>withdrawn</em>, and is no attempt of its run.
+ * <li>So a pod that is deleted without a claim has never started. It is <em>withdrawn</em>, and is no attempt of its
+ *     run.
  * </ol>
  */
 public final class StartClaim {

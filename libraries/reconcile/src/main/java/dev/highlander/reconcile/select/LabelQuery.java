@@ -60,7 +60,7 @@ public record LabelQuery(List<Requirement> requirements, boolean nothing) {
         return new LabelQuery(all, false);
     }
 
-    /** Whether the labels match. */
+    /** Returns whether the labels match. */
     public boolean matches(Map<String, String> labels) {
         if (nothing) {
             return false;

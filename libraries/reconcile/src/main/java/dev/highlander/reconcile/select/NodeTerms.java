@@ -47,13 +47,13 @@ public record NodeTerms(List<Term> terms) {
                 .toList());
     }
 
-    /** Whether the node satisfies one of the terms. */
+    /** Returns whether the node satisfies one of the terms. */
     public boolean matches(Node node) {
         return matches(node.getMetadata().getName(),
                 requireNonNullElse(node.getMetadata().getLabels(), Map.<String, String>of()));
     }
 
-    /** Whether a node of that name with these labels satisfies one of the terms. */
+    /** Returns whether a node of that name with these labels satisfies one of the terms. */
     public boolean matches(String name, Map<String, String> labels) {
         return terms.stream().anyMatch(term -> term.matches(name, labels));
     }

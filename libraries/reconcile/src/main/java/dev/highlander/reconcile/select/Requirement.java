@@ -51,7 +51,7 @@ public record Requirement(String key, Operator operator, Set<String> values) {
         return new Requirement(key, known, Set.copyOf(requireNonNullElse(values, List.<String>of())));
     }
 
-    /** Whether the labels satisfy this. */
+    /** Returns whether the labels satisfy this. */
     public boolean matches(Map<String, String> labels) {
         String value = labels.get(key);
         return switch (operator) {

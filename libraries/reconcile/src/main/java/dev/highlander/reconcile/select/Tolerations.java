@@ -10,13 +10,13 @@ import java.util.Collection;
 public final class Tolerations {
     private Tolerations() {}
 
-    /** Whether any of the tolerations tolerates the taint. */
+    /** Returns whether any of the tolerations tolerates the taint. */
     public static boolean cover(Collection<Toleration> tolerations, Taint taint) {
         return tolerations.stream().anyMatch(toleration -> covers(toleration, taint));
     }
 
     /**
-     * Whether the toleration tolerates the taint. An empty effect matches all effects, and an empty key (with
+     * Returns whether the toleration tolerates the taint. An empty effect matches all effects, and an empty key (with
      * {@code Exists}) all keys.
      */
     public static boolean covers(Toleration toleration, Taint taint) {

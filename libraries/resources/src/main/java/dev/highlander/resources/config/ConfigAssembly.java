@@ -19,13 +19,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Puts a configuration together: for each setting the first of flag, environment, file and default that says something. */
+/**
+ * Merges the sources of a controller's configuration. For each setting, a flag overrides an environment variable, which
+ * overrides the file, which overrides the default.
+ */
 final class ConfigAssembly {
     private static final String PREFIX = "HIGHLANDER_";
-    /** What the commands that ask a controller read from the environment: of no concern to a controller, and no slip. */
+    /** Variables that only the client commands read. A controller does not report them as unknown. */
     private static final Set<String> OF_CLIENTS = Set.of("URL", "TOKEN", "TOKEN_FILE", "CA_FILE", "CLIENT_CERTIFICATE",
             "CLIENT_KEY");
-    /** Three of Raft's longest election time-outs: a pod whose processor is taken from it for a moment stays owner. */
+    /**
+     * The default TTL with Raft. It covers three election timeouts, so a pod that is briefly throttled keeps its lease.
+     */
     private static final Duration RAFT_TTL = Duration.ofSeconds(1);
     private static final Duration SHORTEST_TTL = Duration.ofMillis(500);
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
@@ -164,7 +169,10 @@ final class ConfigAssembly {
         return readOptional(setting, ConfigAssembly::path, "expected the path of a file");
     }
 
-    /** Only an address as it is: to look a name up would make a configuration wait for others. */
+    /**
+     * Parses an IP address or {@code localhost}. Other names are rejected, so that loading a configuration never waits
+     * for DNS.
+     */
     private static Optional<String> address(String text) {
         return IpLiteral.parse(text.equals("localhost") ? "127.0.0.1" : text).map(InetAddress::getHostAddress);
     }
@@ -201,7 +209,9 @@ final class ConfigAssembly {
         };
     }
 
-    /** Raft's own leader is gone after half a second; a lease of 15 would keep the next one waiting. */
+    /**
+     * Returns the default TTL. Raft elects a new leader within half a second, which a lease of 15 s would keep waiting.
+     */
     private static Duration usualTtl(StorageType storage) {
         return storage == StorageType.RAFT ? RAFT_TTL : Duration.ofSeconds(15);
     }

@@ -42,15 +42,15 @@ public final class ConfigReader {
                 sources, new Problems());
     }
 
-    /** A digest of a file's content; empty unless it is a readable regular file. */
+    /** Returns a digest of a file's content, or empty unless it is a readable regular file. */
     public static String digest(Path file) {
         return Files.isRegularFile(file) ? content(file, new Problems()).map(Digests::of).orElse("") : "";
     }
 
     /**
-     * The text of a file.
+     * Returns the text of a file.
      *
-     * @return nothing if it cannot be read, with a problem that says why
+     * @return empty if it cannot be read, with a problem that says why
      */
     public static Optional<String> text(Path file, Problems problems) {
         return content(file, problems).map(YamlDocument::text);

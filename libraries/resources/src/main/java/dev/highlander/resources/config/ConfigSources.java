@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a configuration comes from, everything passed in.
+ * The inputs from which {@link ConfigReader} builds a configuration: a file, environment variables and command-line
+ * flags.
  *
  * @param file the file named by a flag; if left out, the first of the default files that exists is read
  * @param environment environment variables by name
- * @param flags values by flag, each with both dashes: {@code --port} to {@code 8080}; only those given
+ * @param flags the flags that were given, by their full name, such as {@code --port}
  * @param hostName the host's name, which is the default id
  */
 public record ConfigSources(Optional<Path> file, Map<String, String> environment, Map<String, String> flags,
@@ -24,7 +25,10 @@ public record ConfigSources(Optional<Path> file, Map<String, String> environment
         flags = Map.copyOf(flags);
     }
 
-    /** The file that was named; else the first that exists where the Go controller looks: in /etc, at home, in the working directory. */
+    /**
+     * Returns the file that was named. Without one, it returns the first default file that exists, searching
+     * {@code /etc}, the home directory and the working directory as the Go controller does.
+     */
     public Optional<Path> locate() {
         return file.or(() -> Stream.of(Optional.of(DEFAULT_FILE),
                 home().map(home -> Path.of(home, ".k8-highlander", "config.yaml")), Optional.of(Path.of("config.yaml")))

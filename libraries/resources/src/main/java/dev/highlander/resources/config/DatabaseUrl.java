@@ -12,13 +12,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A database as its users write it, {@code postgres://user:password@host:5432/name?sslmode=disable}, {@code host=db dbname=name} or
- * {@code mysql://user:password@host:3306/name}, split far enough to keep its password apart. The store gives the parts their meaning.
+ * A database's connection string, parsed so that its password can be kept out of logs. The lease store interprets the
+ * other parts. These forms are accepted:
  *
- * @param user empty if none is given
- * @param hosts {@code host[:port]}, separated by commas; empty if the parameters or the environment tell
- * @param database the database's name; empty likewise
- * @param parameters what stands behind the question mark; may be empty
+ * <ul>
+ * <li>{@code postgres://user:password@host:5432/name?sslmode=disable}
+ * <li>{@code host=db dbname=name}
+ * <li>{@code mysql://user:password@host:3306/name}
+ * </ul>
+ *
+ * @param user the user name; empty if none is given
+ * @param hosts a comma-separated list of {@code host[:port]}; empty if the host comes from the parameters or the
+ *     environment
+ * @param database the database's name; empty if it comes from the parameters or the environment
+ * @param parameters the URL's query string; may be empty
  * @param mysql whether it is MySQL or MariaDB, and not PostgreSQL
  */
 public record DatabaseUrl(String user, Secret password, String hosts, String database, String parameters,
@@ -32,12 +39,12 @@ public record DatabaseUrl(String user, Secret password, String hosts, String dat
     private static final Pattern PASSWORD_PARAMETER = Pattern.compile("((?:^|&)\\w*password\\d*)=[^&]*",
             Pattern.CASE_INSENSITIVE);
 
-    /** A PostgreSQL database. */
+    /** Creates the URL of a PostgreSQL database. */
     public DatabaseUrl(String user, Secret password, String hosts, String database, String parameters) {
         this(user, password, hosts, database, parameters, false);
     }
 
-    /** Reads a URL or {@code key=value} pairs; nothing if a text is neither. */
+    /** Parses a URL or {@code key=value} pairs. Returns empty if the text is neither. */
     public static Optional<DatabaseUrl> parse(String text) {
         Matcher url = URL.matcher(text);
         if (!url.matches()) {
@@ -81,13 +88,16 @@ public record DatabaseUrl(String user, Secret password, String hosts, String dat
                         "", pairs.getOrDefault("dbname", ""), parameters));
     }
 
-    /** The URL as it was written, but for the password before the host, which is to be given apart. */
+    /**
+     * Returns the URL without the password that precedes the host. A password among the parameters is not removed, so
+     * use {@link #toString} for logs.
+     */
     public String withoutPassword() {
         return scheme() + (user.isEmpty() ? "" : encode(user) + "@") + hosts + "/" + encode(database)
                 + (parameters.isEmpty() ? "" : "?" + parameters);
     }
 
-    /** The URL with stars for the password: fit for logs and for the status API. */
+    /** Returns the URL with asterisks in place of passwords, for logs and the status API. */
     @Override
     public String toString() {
         String login = user.isEmpty() ? "" : user + (password.isPresent() ? ":***" : "") + "@";

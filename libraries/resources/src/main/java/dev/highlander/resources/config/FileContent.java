@@ -17,16 +17,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a config file says: settings by name, and its lists of workloads still unread.
+ * The contents of a config file, split into settings, workloads and notifications. The workloads are not validated yet.
  *
- * @param settings only those written, and not written as nothing
+ * @param settings the settings that have a value in the file
  * @param workloads the mapping under {@code workloads}, if there is one
  */
 record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> workloads,
         NotificationConfig notifications) {
     private static final String GRACE_PERIOD = "terminationGracePeriod";
     private static final String SPANNER = "spanner";
-    /** These may be written as a list, or as in a variable. */
+    /** The settings that may be written as a YAML list, or as a single string like their environment variables. */
     private static final Set<Setting> LISTS = Set.of(Setting.GUARD_FENCING_DRIVERS, Setting.GUARD_ARCHITECTURES,
             Setting.GUARD_REGISTRIES, Setting.GUARD_REGISTRY_MIRRORS, Setting.GUARD_PLAIN_HTTP_REGISTRIES);
 

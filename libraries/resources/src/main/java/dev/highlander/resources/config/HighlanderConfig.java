@@ -43,7 +43,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         workloads = List.copyOf(workloads);
     }
 
-    /** Without notifications. */
+    /** Creates an instance without notifications. */
     public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
             StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
             Logging logging, Leader leader, Metrics metrics, List<Workload> workloads, boolean workloadsComplete,
@@ -53,7 +53,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
                 NotificationConfig.NONE);
     }
 
-    /** Without settings for guards. */
+    /** Creates an instance without settings for guards. */
     public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
             StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
             Logging logging, Leader leader, Metrics metrics, List<Workload> workloads, boolean workloadsComplete,
@@ -62,7 +62,10 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
                 metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower, GuardConfig.NONE);
     }
 
-    /** A controller that may lead, serves its own namespace, and prunes if it lists any workload. */
+    /**
+     * Creates the configuration of a controller that may lead, serves only its own namespace, and prunes if it lists
+     * any workload.
+     */
     public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
             StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
             Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
@@ -86,28 +89,28 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), false);
 
-        /** Whether authentication is configured. */
+        /** Returns whether authentication is configured. */
         public boolean guarded() {
             return readTokens.isPresent() || operateTokens.isPresent() || clientCa.isPresent();
         }
     }
 
     /**
-     * A Redis server.
+     * The settings of the Redis lease store.
      *
-     * @param addr where it is, unless there is a URI
-     * @param uri more than an address can say (Sentinel, cluster, TLS), and may hold a password; empty if there is none
+     * @param addr the server's address, unless there is a URI
+     * @param uri a URI for Sentinel, Cluster or TLS, which may contain a password; empty if there is none
      * @param username the user; empty for the default one
      * @param db number of the database, unless there is a URI
      * @param sentinelUsername the user at the sentinels; empty for the default one
      * @param caFile the CA certificates to trust, PEM; the JDK's if left out
      * @param certFile the client certificate, PEM; present together with {@code keyFile}
-     * @param replicas how many replicas must have a write before it counts
+     * @param replicas how many replicas must acknowledge each write
      */
     public record Redis(HostPort addr, Secret uri, String username, Secret password, int db, String sentinelUsername,
             Secret sentinelPassword, Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile,
             int replicas) {
-        /** Without credentials for sentinels, certificates, or replicas to wait for. */
+        /** Creates an instance without credentials for sentinels, certificates, or replicas to wait for. */
         public Redis(HostPort addr, Secret uri, String username, Secret password, int db) {
             this(addr, uri, username, password, db, "", Secret.NONE, Optional.empty(), Optional.empty(),
                     Optional.empty(), 0);
@@ -145,7 +148,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      */
     public record Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout,
             Optional<String> guardImage, boolean guardAcrossClusters) {
-        /** Without an image for guards. */
+        /** Creates an instance without an image for guards. */
         public Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout) {
             this(name, kubeconfig, lossPolicy, lossTimeout, Optional.empty(), lossPolicy == NodeLossPolicy.REPLACE);
         }
@@ -169,33 +172,36 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      */
     public record Metrics(Optional<Integer> port, String path) {}
 
-    /** The same settings with other workloads. */
+    /** Returns a copy with other workloads. */
     public HighlanderConfig with(List<Workload> others) {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
                 cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower,
                 guard, notifications);
     }
 
-    /** The settings that only a restart changes: all but the workloads and their pruning. */
+    /** Returns a copy without the workloads and their pruning. The remaining settings change only with a restart. */
     public HighlanderConfig withoutWorkloads() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
                 cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower, guard,
                 notifications);
     }
 
-    /** The same with the default notification settings, which have no receiver. */
+    /** Returns a copy with the default notification settings, which have no receiver. */
     public HighlanderConfig withoutNotifications() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
                 cluster, logging, leader, metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower,
                 guard);
     }
 
-    /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */
+    /**
+     * Returns whether the controller deletes workloads that an earlier file declared and {@link #workloads} no longer
+     * lists.
+     */
     public boolean removesUnlisted() {
         return prune && workloadsComplete;
     }
 
-    /** All settings on one line, without the workloads: fit for a log. */
+    /** Summarizes the settings on one line without secrets, for logs. */
     @Override
     public String toString() {
         return "id=%s tenant=%s port=%d namespace=%s storageType=%s redis=%s databaseURL=%s cluster=%s workloads=%d"

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param port 1 to 65535
  */
 public record HostPort(String host, int port) {
-    /** Reads {@code host:port} or {@code [v6]:port}; nothing if a text is neither. */
+    /** Parses {@code host:port}, with an IPv6 address in brackets. Returns empty if the text is malformed. */
     public static Optional<HostPort> parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0) {
@@ -31,7 +31,7 @@ public record HostPort(String host, int port) {
         return text.startsWith("[") ? text.substring(1, colon - 1) : text.substring(0, colon);
     }
 
-    /** As it was written: {@code host:port}. */
+    /** Returns the address as {@code host:port}. */
     @Override
     public String toString() {
         return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;

@@ -4,7 +4,10 @@ import dev.highlander.resources.document.Problem;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A configuration cannot be used. The message has one line for each problem; the caller shows it and keeps what it had. */
+/**
+ * Thrown when a configuration is invalid. The message has one line for each problem. The caller should show it, and
+ * keep any previous configuration.
+ */
 public final class InvalidConfigException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -15,7 +18,7 @@ public final class InvalidConfigException extends Exception {
         this.problems = List.copyOf(problems);
     }
 
-    /** Everything that was found, warnings included. */
+    /** Returns all errors and warnings. */
     public List<Problem> problems() {
         return problems;
     }

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A configuration that can be used.
+ * A valid configuration as {@link ConfigReader} returns it, with its warnings and details of its file.
  *
  * @param file the file it was read from, if there was one
- * @param warnings what its writer should know; not errors
+ * @param warnings problems that do not make the configuration invalid
  * @param fileDigest the {@link ConfigReader#digest} of the bytes that were read; empty without a file
- * @param workloadsDigest the same for all files that list the same workloads; {@link #NO_WORKLOADS} without a {@code workloads} section
- * @param truncation why the file looks cut off, if it does
+ * @param workloadsDigest a digest that is equal for all files that list the same workloads; {@link #NO_WORKLOADS}
+ *     without a {@code workloads} section
+ * @param truncation the reason why the file looks truncated, if it does
  */
 public record LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings, String fileDigest,
         String workloadsDigest, Optional<Truncation> truncation) {
     /** The workloads digest of a configuration without a {@code workloads} section. */
     public static final String NO_WORKLOADS = "none";
 
-    /** One whose content is not known. */
+    /** Creates an instance without digests, for a caller that does not have the file's content. */
     public LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings) {
         this(config, file, warnings, "", NO_WORKLOADS, Optional.empty());
     }

@@ -2,8 +2,8 @@ package dev.highlander.resources.config;
 
 /** The log's output format. */
 public enum LogFormat {
-    /** For people. */
+    /** Plain text, for people to read. */
     text,
-    /** For machines. */
+    /** JSON, for log collectors. */
     json
 }

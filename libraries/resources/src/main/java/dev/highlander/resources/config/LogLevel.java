@@ -2,12 +2,12 @@ package dev.highlander.resources.config;
 
 /** The log level. */
 public enum LogLevel {
-    /** Everything. */
+    /** Logs everything, including details for troubleshooting. */
     debug,
-    /** The story of a day on one page. */
+    /** Logs normal events, warnings and errors. */
     info,
-    /** What should be looked at. */
+    /** Logs warnings and errors. */
     warn,
-    /** What has failed. */
+    /** Logs only errors. */
     error
 }

@@ -6,12 +6,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The key {@code notifications} of the config file. It holds no receiver's URL or password, only where to read it. */
+/**
+ * The {@code notifications} section of the config file, which says where failures are reported. It names the files or
+ * variables that hold the receivers' URLs and passwords, and never contains those secrets itself.
+ */
 public record NotificationConfig(
         @Field(doc = "The console's address in links.", format = Format.HTTP_URL) Optional<String> consoleUrl,
         @Field(doc = "How long a workload may be unhealthy before that is reported.", byDefault = "5m") Duration unhealthyAfter,
         @Field(doc = "Where messages go.", listKey = "name", max = 500) List<Receiver> receivers) {
-    /** Nothing is sent. */
+    /** The default settings, which have no receivers. */
     public static final NotificationConfig NONE = new NotificationConfig(Optional.empty(), Duration.ofMinutes(5),
             List.of());
 
@@ -53,13 +56,13 @@ public record NotificationConfig(
             @Field(doc = "Whether messages have the program's output.", byDefault = "false") boolean includeOutput,
             @Field(doc = "Its workloads, each as NAME, NAMESPACE/NAME or NAMESPACE/*.", max = 1000) Optional<List<String>> workloads,
             @Field(doc = "The server and the addresses, for the format mail.") Optional<Mail> mail) {
-        /** A webhook. */
+        /** Creates a webhook receiver. */
         public Receiver(String name, MessageFormat format, Optional<String> urlFile, Optional<String> urlEnv,
                 boolean includeOutput, Optional<List<String>> workloads) {
             this(name, format, urlFile, urlEnv, includeOutput, workloads, Optional.empty());
         }
 
-        /** Whether it gets a request for every run, instead of changes of state. */
+        /** Returns whether it gets a request for every run, instead of changes of state. */
         public boolean isPing() {
             return format == MessageFormat.ping;
         }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Reads and checks the key {@code notifications}. */
+/** Parses and validates the {@code notifications} section of a config file. */
 final class NotificationSection {
     static final String KEY = "notifications";
     private static final Pattern WORKLOAD = Pattern.compile("([-a-z0-9]+/)?[-.a-z0-9]+|[-a-z0-9]+/\\*");

@@ -2,7 +2,7 @@ package dev.highlander.resources.config;
 
 import java.util.Optional;
 
-/** Numbers of ports as text. */
+/** Parses port numbers and checks their range. */
 final class Ports {
     private Ports() {}
 
@@ -10,7 +10,7 @@ final class Ports {
         return Numbers.parse(text, least, 65_535);
     }
 
-    /** Whole numbers as text. */
+    /** Parses integers and checks their range. */
     static final class Numbers {
         private Numbers() {}
 

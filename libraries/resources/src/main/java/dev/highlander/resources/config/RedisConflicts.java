@@ -11,8 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the Redis settings that would have no effect beside the others. What the URI overrides is a warning only: an installation that
- * changed its database or user on upgrade would no longer exclude its older controllers.
+ * Finds Redis settings that have no effect because of other settings.
+ *
+ * <p>If the URI overrides a setting, that is only a warning, and the URI still wins. Otherwise an upgrade could switch
+ * to another database or user, and the new controllers would no longer exclude the old ones.
  */
 final class RedisConflicts {
     /** The credentials end at the last {@code @}. */

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a controller reads the entry points of guarded workloads that have no command.
+ * The settings for access to image registries. If a guarded workload has no command, the controller reads its image's
+ * entry point from the registry.
  *
  * @param allowed the only registries whose images it reads
  * @param authFile credentials, in the format of Docker's {@code config.json}

@@ -9,12 +9,12 @@ public record Secret(String reveal) {
     /** No secret. */
     public static final Secret NONE = new Secret("");
 
-    /** Whether there is one. */
+    /** Returns whether the secret is set. */
     public boolean isPresent() {
         return !reveal.isEmpty();
     }
 
-    /** Stars, or nothing if there is no secret; never the text. */
+    /** Returns asterisks, or an empty string if the secret is not set. */
     @Override
     public String toString() {
         return isPresent() ? "***" : "";

@@ -129,27 +129,27 @@ public enum Setting {
         this.byDefault = byDefault;
     }
 
-    /** Its path in the file; empty if the file has none. */
+    /** Returns the setting's path in the config file, or an empty string if it cannot be set there. */
     public String key() {
         return key;
     }
 
-    /** Its environment variable. */
+    /** Returns its environment variable. */
     public String variable() {
         return variable;
     }
 
-    /** Its flag with both dashes; empty if there is none. */
+    /** Returns its flag with both dashes, or empty if there is none. */
     public String flag() {
         return flag;
     }
 
-    /** Its default as a reader of the documentation sees it. */
+    /** Returns the default value as the documentation describes it. */
     public String byDefault() {
         return byDefault;
     }
 
-    /** Whether its value may be shown in messages. */
+    /** Returns whether the value is a secret, which messages must not show. */
     boolean secret() {
         return this == REDIS_PASSWORD || this == REDIS_SENTINEL_PASSWORD || this == REDIS_URI || this == DATABASE_URL;
     }

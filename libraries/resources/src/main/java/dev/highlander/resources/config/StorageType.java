@@ -19,12 +19,15 @@ public enum StorageType {
         this.text = text;
     }
 
-    /** Whether controllers of several clusters may share it. A Raft group does not count: each of its owners must lead it. */
+    /**
+     * Returns whether controllers in several clusters can share this kind of store. They cannot share a Raft group,
+     * because only its leader can own a lease.
+     */
     public boolean spansClusters() {
         return this == REDIS || this == DATABASE;
     }
 
-    /** The name by which configuration and status call it. */
+    /** Returns the name by which configuration and status call it. */
     @Override
     public String toString() {
         return text;

@@ -8,15 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A sign that a valid file was cut off, or that a template rendered nothing into it. Such a file removes no workload.
+ * Evidence that a config file is incomplete although it is valid, for example because it was truncated or a template
+ * rendered an empty list. The controller deletes no workloads on the basis of such a file.
  *
- * @param problem the sign, and what to write if the file is meant as it is
+ * @param problem the evidence, and what to write instead if the file is intended
  * @param entry the location of the workload in which the file ends, if it ends in one
  */
 public record Truncation(Problem problem, Optional<Location> entry) {
     private static final String RUN_NOTHING = "to run no workloads, write `workloads: {}`";
 
-    /** The first sign in a file, if it has one. */
+    /** Returns the first evidence that a file is incomplete, if there is any. */
     static Optional<Truncation> in(String source, Optional<Value> document) {
         if (!(document.orElse(null) instanceof Value.Mapping top)) {
             return of(Location.of(source), "", "this file is empty; " + RUN_NOTHING);

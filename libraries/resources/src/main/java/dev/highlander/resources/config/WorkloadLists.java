@@ -15,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the four lists under {@code workloads}. */
+/**
+ * Parses and validates the {@code workloads} section of a config file, which has one list for each kind of workload.
+ */
 final class WorkloadLists {
     private static final int MOST_WORKLOADS = 20_000;
 

@@ -22,7 +22,7 @@ public record Attempt(
         @Field(doc = "The start and end of its output with timestamps, if they are kept.") String output,
         @Field(doc = "The server on which a host program ran.") String server) {
 
-    /** Without a server. */
+    /** Creates an instance without a server. */
     public Attempt(String id, String pod, String container, String startedAt, String finishedAt, RunResult result,
             Cause cause, int exitCode, String message, String output) {
         this(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, output, "");
@@ -34,7 +34,7 @@ public record Attempt(
         Evicted, LeaseLost, NodeLost
     }
 
-    /** Stored objects omit empty fields. */
+    /** Replaces nulls with empty values, because stored objects may omit fields. */
     public Attempt {
         id = requireNonNullElse(id, "");
         pod = requireNonNullElse(pod, "");
@@ -48,12 +48,12 @@ public record Attempt(
         cause = requireNonNullElse(cause, Cause.None);
     }
 
-    /** A copy with another outcome. */
+    /** Returns a copy with another outcome. */
     public Attempt with(RunResult outcome, Cause why, String text) {
         return new Attempt(id, pod, container, startedAt, finishedAt, outcome, why, exitCode, text, output, server);
     }
 
-    /** A copy with other log lines. */
+    /** Returns a copy with other log lines. */
     public Attempt withOutput(String lines) {
         return new Attempt(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, lines, server);
     }

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
 import java.util.List;
 
-/** The past times that a cron job has yet to run, for backfills and to catch up, and how those before them ended. Times are RFC 3339 in UTC. */
+/**
+ * The past scheduled times that a cron job must still run, because of a backfill or to catch up, and the results of
+ * those that it has already run. Times are RFC 3339 in UTC.
+ */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Backlog(
@@ -16,10 +19,10 @@ public record Backlog(
         @Field(doc = "The last 1000 times that failed and have not succeeded since.") List<Failure> failures,
         @Field(doc = "How many times have ended since the backlog was last empty.") Counts counts) {
 
-    /** Nothing is recorded. */
+    /** The empty value, for when nothing has been recorded. */
     public static final Backlog EMPTY = new Backlog(List.of(), List.of(), List.of(), Counts.ZERO);
 
-    /** Stored objects omit empty fields. */
+    /** Replaces nulls with empty values, because stored objects may omit fields. */
     public Backlog {
         owed = List.copyOf(requireNonNullElse(owed, List.of()));
         started = List.copyOf(requireNonNullElse(started, List.of()));
@@ -37,7 +40,7 @@ public record Backlog(
             @Field(doc = "Its time zone.") String timeZone,
             @Field(doc = "Whether these times come from catchUpPolicy rather than from a backfill.") boolean catchUp) {}
 
-    /** A time that has a Job. */
+    /** A scheduled time for which a Job has been created. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Started(
             @Field(doc = "The scheduled time.") String time,
@@ -62,7 +65,7 @@ public record Backlog(
             @Field(doc = "Times that were cancelled.") int cancelled,
             @Field(doc = "Times that were past startingDeadlineSeconds.") int missed) {
 
-        /** None has ended. */
+        /** The counts before any run has ended. */
         public static final Counts ZERO = new Counts(0, 0, 0, 0);
     }
 }

@@ -37,13 +37,18 @@ public record Condition(
     public static final String RECONCILING = "Reconciling";
     /** It is not ready, and is unlikely to become so without a change. */
     public static final String STALLED = "Stalled";
-    /** A standby waits on another node than the holder. Only a workload with a holder and a standby has this condition. */
+    /**
+     * A standby waits on another node than the holder. Only a workload with a holder and a standby has this condition.
+     */
     public static final String NODE_REDUNDANT = "NodeRedundant";
     /** Present while an operator has asked that nothing be moved or replaced. */
     public static final String PAUSED = "Paused";
     /** Present while a guarded pod on a silent node is left there on purpose. */
     public static final String FAILOVER_BLOCKED = "FailoverBlocked";
-    /** Present while a guarded workload changes its holder. The reason is the phase, and the message says what that waits for. */
+    /**
+     * Present while a guarded workload changes its holder. The reason is the phase, and the message says what that
+     * waits for.
+     */
     public static final String FAILING_OVER = "FailingOver";
 
     // What an API server hands back may lack what its schema did not demand.
@@ -55,7 +60,7 @@ public record Condition(
         lastTransitionTime = Objects.requireNonNullElse(lastTransitionTime, "");
     }
 
-    /** A condition that keeps its transition time if the previous conditions have it with the same status. */
+    /** Returns a condition that keeps its transition time if the previous conditions have it with the same status. */
     public static Condition of(String type, boolean holds, String reason, String message, long generation,
             List<Condition> previous, String now) {
         Status status = Status.of(holds);
@@ -73,7 +78,7 @@ public record Condition(
         /** The controller cannot tell. */
         Unknown;
 
-        /** The status of a known fact. */
+        /** Returns the status of a known fact. */
         public static Status of(boolean fact) {
             return fact ? True : False;
         }

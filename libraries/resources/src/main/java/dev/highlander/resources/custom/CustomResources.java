@@ -11,20 +11,20 @@ import java.util.stream.Stream;
 
 /** The names, Java types and CRDs of Highlander's custom resources. */
 public final class CustomResources {
-    /** Their group. */
+    /** The API group of the workload resources. */
     public static final String GROUP = "highlander.plexobject.io";
-    /** Their version. */
+    /** The API version of the custom resources. */
     public static final String VERSION = "v1";
 
     private CustomResources() {}
 
-    /** All CRDs, equivalent to the files in {@code deploy/crds}. */
+    /** Returns all CRDs, equivalent to the files in {@code deploy/crds}. */
     public static List<GenericKubernetesResource> definitions() {
         return Stream.of(GROUP, ShardNames.GROUP).flatMap(group -> definitions(group).stream()).toList();
     }
 
     /**
-     * The CRDs of one API group.
+     * Returns the CRDs of one API group.
      *
      * @param group {@link #GROUP} or {@link ShardNames#GROUP}
      */
@@ -32,7 +32,7 @@ public final class CustomResources {
         return files(group).values().stream().map(definition -> definition.get().resource()).toList();
     }
 
-    /** The class by which a client reads and writes the resources of a kind. */
+    /** Returns the class by which a client reads and writes the resources of a kind. */
     public static Class<? extends WorkloadResource> type(WorkloadKind kind) {
         return switch (kind) {
             case PROCESS -> WorkloadProcess.class;
@@ -42,7 +42,9 @@ public final class CustomResources {
         };
     }
 
-    /** The files in {@code deploy/crds} with the definitions of a group, and what makes the definition in each. */
+    /**
+     * Returns the files in {@code deploy/crds} with the definitions of a group, and what makes the definition in each.
+     */
     static Map<String, Supplier<DefinitionWriter>> files(String group) {
         Map<String, Supplier<DefinitionWriter>> files = new LinkedHashMap<>();
         switch (group) {

@@ -14,7 +14,7 @@ import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** The definition of a custom resource under construction: what all of ours have in common. */
+/** Builds a CustomResourceDefinition, starting from the fields that all of Highlander's CRDs share. */
 final class DefinitionWriter {
     private static final String HEADER = """
             # Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
@@ -70,7 +70,7 @@ final class DefinitionWriter {
         return schema;
     }
 
-    /** Metadata of which no name is longer or otherwise than this allows. */
+    /** Returns the schema of {@code metadata}, with limits on the name's length and pattern. */
     static ObjectNode metadata(int longestName, String pattern) {
         ObjectNode metadata = JSON.objectNode().put("type", "object");
         metadata.putObject("properties").putObject("name").put("type", "string").put("maxLength", longestName)
@@ -78,7 +78,7 @@ final class DefinitionWriter {
         return metadata;
     }
 
-    /** Lets clients scale it. */
+    /** Adds the {@code scale} subresource. */
     DefinitionWriter scaled(String wanted, String present, String selector) {
         version.withObject("/subresources").putObject("scale").put("specReplicasPath", wanted)
                 .put("statusReplicasPath", present).put("labelSelectorPath", selector);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
 import java.util.List;
 
-/** Who holds the lease of a guarded workload, and how it last changed hands. */
+/** The status of a guarded workload: which pod holds its lease, and the details of its last failover. */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record GuardStatus(
         @Field(doc = "The pod that holds the lease; for a persistent set, a comma-separated list.") String holder,
@@ -27,10 +27,10 @@ public record GuardStatus(
         @Field(doc = "What the guard does not provide for this workload, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
         @Field(doc = "From the old holder's release or last renewal until the new holder was ready, such as `6 min 21 s`. Absent until then, and if no controller saw it.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String lastFailoverOutage,
         @Field(doc = "The last failover's outage in milliseconds.", min = 0, max = Long.MAX_VALUE) @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastFailoverOutageMillis) {
-    /** Of a workload without a guard. */
+    /** The status of a workload without a guard. */
     public static final GuardStatus NONE = new GuardStatus("", 0, 0, "", "", 0);
 
-    /** Stored objects may lack fields. */
+    /** Replaces nulls with empty values, because stored objects may omit fields. */
     public GuardStatus {
         holder = requireNonNullElse(holder, "");
         lastFailoverTime = requireNonNullElse(lastFailoverTime, "");
@@ -47,7 +47,7 @@ public record GuardStatus(
         lastFailoverOutage = requireNonNullElse(lastFailoverOutage, "");
     }
 
-    /** Without the outage. */
+    /** Creates an instance without the outage. */
     public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
             long lastFailoverGapMillis, List<String> outdatedPods, String remedy, String protection,
             String protectionMessage, List<String> witnesses, List<String> guardedContainers,
@@ -57,7 +57,7 @@ public record GuardStatus(
                 warnings, "", 0);
     }
 
-    /** Without containers and warnings. */
+    /** Creates an instance without containers and warnings. */
     public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
             long lastFailoverGapMillis, List<String> outdatedPods, String remedy, String protection,
             String protectionMessage, List<String> witnesses) {
@@ -65,27 +65,27 @@ public record GuardStatus(
                 protection, protectionMessage, witnesses, List.of(), List.of(), List.of(), List.of());
     }
 
-    /** Without the protection. */
+    /** Creates an instance without the protection. */
     public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
             long lastFailoverGapMillis, List<String> outdatedPods, String remedy) {
         this(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis, outdatedPods, remedy,
                 "", "", List.of());
     }
 
-    /** Without outdated pods. */
+    /** Creates an instance without outdated pods. */
     public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
             long lastFailoverGapMillis) {
         this(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis, List.of(), "");
     }
 
-    /** The same with that protection. */
+    /** Returns a copy with that protection. */
     public GuardStatus withProtection(String state, String message, List<String> names) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
                 outdatedPods, remedy, state, message, names, guardedContainers, passiveContainers, unguardedContainers,
                 warnings, lastFailoverOutage, lastFailoverOutageMillis);
     }
 
-    /** The same with these containers and warnings. */
+    /** Returns a copy with these containers and warnings. */
     public GuardStatus withContainers(List<String> guarded, List<String> passive, List<String> unguarded,
             List<String> messages) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
@@ -93,7 +93,7 @@ public record GuardStatus(
                 lastFailoverOutage, lastFailoverOutageMillis);
     }
 
-    /** The same with that outage of the last failover. */
+    /** Returns a copy with that outage of the last failover. */
     public GuardStatus withOutage(String text, long millis) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
                 outdatedPods, remedy, protection, protectionMessage, witnesses, guardedContainers, passiveContainers,

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks a file for {@code kubectl apply} without a cluster: our custom resources in it, as the API server and the controller would. */
+/**
+ * Validates Highlander's custom resources in a manifest file, without a cluster. It applies the checks of both the API
+ * server and the controller.
+ */
 public final class Manifests {
     private static final String SHARD_CONFIG = "ShardConfig";
     private static final List<String> FIELDS = List.of("apiVersion", "kind", "metadata", "spec", "status");
@@ -45,7 +48,7 @@ public final class Manifests {
      * @param workloads the valid workloads
      */
     public record Summary(List<String> checked, List<String> skipped, List<Workload> workloads) {
-        /** Without the workloads' specs. */
+        /** Creates an instance without the workloads' specs. */
         public Summary(List<String> checked, List<String> skipped) {
             this(checked, skipped, List.of());
         }
@@ -63,7 +66,7 @@ public final class Manifests {
         }
     }
 
-    /** Whether documents are Kubernetes objects rather than a controller's configuration. */
+    /** Returns whether documents are Kubernetes objects rather than a controller's configuration. */
     public static boolean areManifests(List<Value> documents) {
         return documents.stream().anyMatch(
                 document -> document.member("kind").isPresent() || document.member("apiVersion").isPresent());
@@ -72,7 +75,7 @@ public final class Manifests {
     /**
      * Checks every document, and every item of a {@code List}.
      *
-     * @param problems where faults go
+     * @param problems collects validation errors
      */
     public static Summary check(List<Value> documents, Problems problems) {
         Manifests manifests = new Manifests(problems);

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The attempts of a cron job for one scheduled time, or for one manual request. Times are RFC 3339 in UTC, or empty. */
+/**
+ * The attempts of a cron job for one scheduled time, or for one manual request. Times are RFC 3339 in UTC, or empty.
+ */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RecordedRun(
@@ -23,13 +25,13 @@ public record RecordedRun(
         @Field(doc = "How many attempts it made.") int attemptCount,
         @Field(doc = "Its last attempts, oldest first, as far as they were observed and there is room.") List<Attempt> attempts,
         @Field(doc = "The values of its cron job's parameters, as far as there is room.") Map<String, String> parameters) {
-    /** Without parameters. */
+    /** Creates an instance without parameters. */
     public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
             String message, int attemptCount, List<Attempt> attempts) {
         this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, Map.of());
     }
 
-    /** Stored objects omit empty fields. */
+    /** Replaces nulls with empty values, because stored objects may omit fields. */
     public RecordedRun {
         name = requireNonNullElse(name, "");
         scheduledAt = requireNonNullElse(scheduledAt, "");
@@ -41,19 +43,19 @@ public record RecordedRun(
         parameters = Collections.unmodifiableMap(new TreeMap<>(requireNonNullElse(parameters, Map.of())));
     }
 
-    /** A copy with another outcome. */
+    /** Returns a copy with another outcome. */
     public RecordedRun with(RunResult outcome, String text, String endedAt) {
         return new RecordedRun(name, scheduledAt, startedAt, endedAt, outcome, text, attemptCount, attempts,
                 parameters);
     }
 
-    /** A copy with other details of its attempts. */
+    /** Returns a copy with other details of its attempts. */
     public RecordedRun withAttempts(List<Attempt> others) {
         return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, others,
                 parameters);
     }
 
-    /** A copy with other {@code parameters}. */
+    /** Returns a copy with other {@code parameters}. */
     public RecordedRun withParameters(Map<String, String> others) {
         return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts,
                 others);

@@ -7,7 +7,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
 import java.util.List;
 
-/** The content of a {@link WorkloadRecord}. Times are RFC 3339 in UTC, or empty. */
+/**
+ * The recorded runs, failures and schedule position of a workload, as stored in its {@link WorkloadRecord}. Times are
+ * RFC 3339 in UTC, or empty.
+ */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record RunHistory(
@@ -22,33 +25,33 @@ public record RunHistory(
         @Field(doc = "The failures of a process that count against maxRestarts.") Failures failures,
         @Field(doc = "A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.") List<RecordedRun> runs) {
 
-    /** Without failures and runs. */
+    /** Creates an instance without failures and runs. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
             List<Period> timeline, String timelineSince, Backlog backlog) {
         this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog, Failures.EMPTY,
                 List.of());
     }
-    /** Without a backlog. */
+    /** Creates an instance without a backlog. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
             List<Period> timeline, String timelineSince) {
         this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, Backlog.EMPTY);
     }
 
-    /** Without a timeline. */
+    /** Creates an instance without a timeline. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit,
             List<String> succeeded) {
         this(completion, schedule, lastRun, lastExit, succeeded, List.of(), "");
     }
 
-    /** Without succeeded times. */
+    /** Creates an instance without succeeded times. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit) {
         this(completion, schedule, lastRun, lastExit, List.of());
     }
 
-    /** Nothing is recorded. */
+    /** The empty value, for when nothing has been recorded. */
     public static final RunHistory EMPTY = new RunHistory(Completion.EMPTY, Schedule.EMPTY, LastRun.EMPTY, Exit.EMPTY);
 
-    /** Stored objects omit empty fields. */
+    /** Replaces nulls with empty values, because stored objects may omit fields. */
     public RunHistory {
         completion = requireNonNullElse(completion, Completion.EMPTY);
         schedule = requireNonNullElse(schedule, Schedule.EMPTY);
@@ -62,55 +65,55 @@ public record RunHistory(
         runs = List.copyOf(requireNonNullElse(runs, List.of()));
     }
 
-    /** A copy with another {@code completion}. */
+    /** Returns a copy with another {@code completion}. */
     public RunHistory with(Completion other) {
         return new RunHistory(other, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog, failures,
                 runs);
     }
 
-    /** A copy with another {@code schedule}. */
+    /** Returns a copy with another {@code schedule}. */
     public RunHistory with(Schedule other) {
         return new RunHistory(completion, other, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
                 failures, runs);
     }
 
-    /** A copy with another {@code lastRun}. */
+    /** Returns a copy with another {@code lastRun}. */
     public RunHistory with(LastRun other) {
         return new RunHistory(completion, schedule, other, lastExit, succeeded, timeline, timelineSince, backlog,
                 failures, runs);
     }
 
-    /** A copy with another {@code lastExit}. */
+    /** Returns a copy with another {@code lastExit}. */
     public RunHistory with(Exit other) {
         return new RunHistory(completion, schedule, lastRun, other, succeeded, timeline, timelineSince, backlog,
                 failures, runs);
     }
 
-    /** A copy with another {@code backlog}. */
+    /** Returns a copy with another {@code backlog}. */
     public RunHistory with(Backlog other) {
         return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, other,
                 failures, runs);
     }
 
-    /** A copy with other {@code succeeded} ranges. */
+    /** Returns a copy with other {@code succeeded} ranges. */
     public RunHistory withSucceeded(List<String> ranges) {
         return new RunHistory(completion, schedule, lastRun, lastExit, ranges, timeline, timelineSince, backlog,
                 failures, runs);
     }
 
-    /** A copy with another timeline. */
+    /** Returns a copy with another timeline. */
     public RunHistory withTimeline(List<Period> periods, String since) {
         return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, periods, since, backlog, failures,
                 runs);
     }
 
-    /** A copy with other {@code failures}. */
+    /** Returns a copy with other {@code failures}. */
     public RunHistory with(Failures other) {
         return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
                 other, runs);
     }
 
-    /** A copy with other {@code runs}. */
+    /** Returns a copy with other {@code runs}. */
     public RunHistory withRuns(List<RecordedRun> others) {
         return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
                 failures, others);
@@ -124,10 +127,10 @@ public record RunHistory(
             @Field(doc = "How many pods have failed in a row.") int count,
             @Field(doc = "When the last one failed.") String time,
             @Field(doc = "The uids of the last pods that were counted, oldest first.") List<String> pods) {
-        /** Nothing is recorded. */
+        /** The empty value, for when nothing has been recorded. */
         public static final Failures EMPTY = new Failures("", 0, "", List.of());
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public Failures {
             fingerprint = requireNonNullElse(fingerprint, "");
             time = requireNonNullElse(time, "");
@@ -143,15 +146,15 @@ public record RunHistory(
             @Field(doc = "When this was recorded.") String time,
             @Field(doc = "A digest of that spec which leaves out the controller's settings.") String work) {
 
-        /** Without a digest of the work. */
+        /** Creates an instance without a digest of the work. */
         public Completion(String fingerprint, String time) {
             this(fingerprint, time, "");
         }
 
-        /** Nothing is recorded. */
+        /** The empty value, for when nothing has been recorded. */
         public static final Completion EMPTY = new Completion("", "");
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public Completion {
             fingerprint = requireNonNullElse(fingerprint, "");
             work = requireNonNullElse(work, "");
@@ -168,10 +171,10 @@ public record RunHistory(
             @Field(doc = "No scheduled time up to this one is started any more.") String cursor,
             @Field(doc = "The last scheduled time that was missed, until a run starts on time again.") String missed) {
 
-        /** Nothing is recorded. */
+        /** The empty value, for when nothing has been recorded. */
         public static final Schedule EMPTY = new Schedule("", "", "", "");
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public Schedule {
             expression = requireNonNullElse(expression, "");
             timeZone = requireNonNullElse(timeZone, "");
@@ -188,10 +191,10 @@ public record RunHistory(
             @Field(doc = "When it ended.") String time,
             @Field(doc = "Why it failed; empty if it succeeded.") String error) {
 
-        /** Nothing is recorded. */
+        /** The empty value, for when nothing has been recorded. */
         public static final LastRun EMPTY = new LastRun("", "", "");
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public LastRun {
             job = requireNonNullElse(job, "");
             time = requireNonNullElse(time, "");
@@ -209,15 +212,15 @@ public record RunHistory(
             @Field(doc = "When it exited.") String time,
             @Field(doc = "The start and end of its output, with timestamps.") String log,
             @Field(doc = "Why the attempt failed.") String message) {
-        /** Without a message. */
+        /** Creates an instance without a message. */
         public Exit(String id, String pod, int exitCode, String time, String log) {
             this(id, pod, exitCode, time, log, "");
         }
 
-        /** Nothing is recorded. */
+        /** The empty value, for when nothing has been recorded. */
         public static final Exit EMPTY = new Exit("", "", 0, "", "");
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public Exit {
             id = requireNonNullElse(id, "");
             pod = requireNonNullElse(pod, "");
@@ -245,7 +248,7 @@ public record RunHistory(
             @Field(doc = "Why it ended, in one word.") String reason,
             @Field(doc = "Why it ended, as a human-readable message.") String message) {
 
-        /** Stored objects omit empty fields. */
+        /** Replaces nulls with empty values, because stored objects may omit fields. */
         public Period {
             slot = requireNonNullElse(slot, "");
             pod = requireNonNullElse(pod, "");

@@ -17,12 +17,12 @@ public enum RunResult {
     /** An operator stopped it. */
     Stopped;
 
-    /** Whether it is an outcome. */
+    /** Returns whether this is a final result. */
     public boolean hasEnded() {
         return this != Waiting && this != Running;
     }
 
-    /** Whether the work was not done, although nobody asked for it to stop. */
+    /** Returns whether the work was not done, although nobody asked for it to stop. */
     public boolean isFailure() {
         return this == Failed || this == TimedOut || this == Interrupted;
     }

@@ -11,9 +11,9 @@ import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardNames;
 
-/** The custom resource definitions of shards, from their records. */
+/** Generates the CRDs of ShardConfig and ShardInstance from their Java records. */
 final class ShardDefinitions {
-    /** Pods of the workers carry the name with a number behind it, and a hash behind that. */
+    /** The longest name of a ShardConfig. It leaves room for the number and the hash in its workers' pod names. */
     private static final int LONGEST_CONFIG = 47;
     private static final int LONGEST_INSTANCE = 253;
     private static final String[] CATEGORIES = {"all", "shards"};

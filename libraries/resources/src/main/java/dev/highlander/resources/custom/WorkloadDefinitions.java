@@ -9,11 +9,11 @@ import dev.highlander.resources.custom.DefinitionWriter.Shown;
 import dev.highlander.resources.schema.JsonSchema;
 import java.util.List;
 
-/** The custom resource definition of a kind of workload, from its record. */
+/** Generates the CRD of each kind of workload from the Java record of its spec. */
 final class WorkloadDefinitions {
     private WorkloadDefinitions() {}
 
-    /** The definition. */
+    /** Returns the CRD of a kind of workload. */
     static DefinitionWriter of(WorkloadKind kind) {
         ObjectNode spec = JsonSchema.of(WorkloadSpec.type(kind));
         narrow(kind, spec);
@@ -52,7 +52,7 @@ final class WorkloadDefinitions {
                 schema);
     }
 
-    /** A job can't have every policy that other pods can. */
+    /** Restricts a cron job's {@code restartPolicy} to the values that a Job allows. */
     private static void narrow(WorkloadKind kind, ObjectNode spec) {
         if (kind == WorkloadKind.CRON_JOB) {
             spec.withObject("/properties/restartPolicy").putArray("enum").add(RestartPolicy.OnFailure.name())

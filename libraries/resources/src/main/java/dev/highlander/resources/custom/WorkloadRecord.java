@@ -7,7 +7,10 @@ import io.fabric8.kubernetes.model.annotation.Kind;
 import io.fabric8.kubernetes.model.annotation.Plural;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** What the controller remembers of a workload beyond the life of its pods. Only the controller writes it. */
+/**
+ * The custom resource that stores a workload's {@link RunHistory}, so that the history outlives the workload's pods.
+ * Only the controller writes it.
+ */
 @Group(CustomResources.GROUP)
 @Version(CustomResources.VERSION)
 @Kind("WorkloadRecord")

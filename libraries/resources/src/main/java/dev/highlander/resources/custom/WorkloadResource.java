@@ -22,11 +22,11 @@ public abstract sealed class WorkloadResource extends CustomResource<ObjectNode,
         permits WorkloadProcess, WorkloadCronJob, WorkloadService, WorkloadPersistent {
     private static final long serialVersionUID = 1;
 
-    /** Which kind of workload this is. */
+    /** Returns which kind of workload this is. */
     @JsonIgnore
     public abstract WorkloadKind workloadKind();
 
-    /** What identifies the workload. */
+    /** Returns the workload's kind, namespace and name. */
     @JsonIgnore
     public WorkloadKey key() {
         return new WorkloadKey(workloadKind(), getMetadata().getNamespace(), getMetadata().getName());

@@ -68,7 +68,7 @@ public record WorkloadStatus(
         nextScheduleTime = Objects.requireNonNullElse(nextScheduleTime, "");
     }
 
-    /** Without a last result or a next run. */
+    /** Creates an instance without a last result or a next run. */
     public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
             List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
             int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
@@ -77,7 +77,7 @@ public record WorkloadStatus(
                 failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, guard, "", "");
     }
 
-    /** Of a workload without a guard. */
+    /** Creates the status of a workload without a guard. */
     public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
             List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
             int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
@@ -86,21 +86,21 @@ public record WorkloadStatus(
                 failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE);
     }
 
-    /** A copy with the guard's status. */
+    /** Returns a copy with the guard's status. */
     public WorkloadStatus with(GuardStatus other) {
         return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
                 podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
                 other, lastResult, nextScheduleTime);
     }
 
-    /** A copy with a cron job's last result and the time of its next run, each empty if there is none. */
+    /** Returns a copy with a cron job's last result and the time of its next run, each empty if there is none. */
     public WorkloadStatus withRuns(String result, String nextTime) {
         return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
                 podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
                 guard, result, nextTime);
     }
 
-    /** The same with a condition, in place of any of its type. */
+    /** Returns a copy with a condition, in place of any of its type. */
     public WorkloadStatus withCondition(Condition condition) {
         return new WorkloadStatus(active, healthy, phase, observedGeneration,
                 Stream.concat(conditions.stream().filter(other -> !other.type().equals(condition.type())),
@@ -109,7 +109,7 @@ public record WorkloadStatus(
                 activeJobs, lastScheduleTime, guard, lastResult, nextScheduleTime);
     }
 
-    /** The condition of a type, if there is one. */
+    /** Returns the condition of a type, if there is one. */
     public Optional<Condition> condition(String type) {
         return conditions.stream().filter(condition -> condition.type().equals(type)).findFirst();
     }

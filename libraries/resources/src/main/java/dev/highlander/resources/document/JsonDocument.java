@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Turns the JSON tree of an object read from the API server into a {@link Value} tree, so that a custom resource and a config file are
- * read by the same code. The API server has bounded size and depth already.
+ * Turns the JSON tree of an object read from the API server into a {@link Value} tree, so that a custom resource and a
+ * config file are read by the same code. The API server has bounded size and depth already.
  */
 public final class JsonDocument {
     private JsonDocument() {}
 
     /**
-     * The same tree with one location for all of it.
+     * Converts a JSON tree. All of its values get the same location.
      *
      * @param at the object's name, for messages
      */

@@ -12,10 +12,11 @@ import org.snakeyaml.engine.v2.scanner.StreamReader;
 import org.snakeyaml.engine.v2.tokens.ScalarToken;
 
 /**
- * Rewrites syntax that kubectl accepts and our parser does not: tabs between tokens, tab-indented JSON, the escapes of YAML 1.1, and byte
- * order marks in concatenated files. Values and line numbers stay the same.
+ * Rewrites syntax that kubectl accepts and our parser does not: tabs between tokens, tab-indented JSON, the escapes of
+ * YAML 1.1, and byte order marks in concatenated files. Values and line numbers stay the same.
  *
- * <p>What a tab or a backslash means depends on whether it is inside a scalar. So a masked copy is scanned first, to find the scalars.
+ * <p>What a tab or a backslash means depends on whether it is inside a scalar. So a masked copy is scanned first, to
+ * find the scalars.
  */
 final class KubectlSyntax {
     private static final Pattern BYTE_ORDER_MARK = Pattern.compile("(?m)^\uFEFF");

@@ -10,9 +10,9 @@ public final class NearestName {
     private NearestName() {}
 
     /**
-     * The known name closest to the given one, ignoring case, dashes and underscores. That is one within a small edit
-     * distance (1 for short names, up to a quarter of the length for long ones), or else the shortest where one name is
-     * a prefix of the other.
+     * Returns the known name closest to the given one, ignoring case, dashes and underscores. That is one within a
+     * small edit distance (1 for short names, up to a quarter of the length for long ones), or else the shortest where
+     * one name is a prefix of the other.
      *
      * @return empty if no name is close enough
      */
@@ -34,7 +34,7 @@ public final class NearestName {
                         .min(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
     }
 
-    /** The hint that goes with an unknown name, if one is near. */
+    /** Returns a "did you mean" hint for an unknown name, or empty if no known name is close. */
     public static Optional<String> hint(String written, Collection<String> known) {
         return of(written, known).map(name -> "did you mean `" + name + "`?");
     }

@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What kubectl makes of an unquoted scalar: YAML 1.1 booleans, and numbers with {@code _} and the prefixes 0, 0o, 0x and 0b. */
+/**
+ * Interprets unquoted YAML scalars as kubectl does. That includes YAML 1.1 booleans such as {@code yes}, and numbers
+ * with {@code _} or the prefixes 0, 0o, 0x and 0b.
+ */
 final class PlainScalars {
     private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");
     private static final Set<String> TRUE = Set.of("true", "True", "TRUE", "yes", "Yes", "YES", "y", "Y", "on", "On",

@@ -34,12 +34,12 @@ public record Problem(Severity severity, Location at, String path, Optional<Stri
         hint = hint.map(Problem::onOneLine);
     }
 
-    /** A problem because of which the document is refused. */
+    /** Creates an error about an invalid value. */
     public static Problem error(Location at, String path, String value, String expected) {
         return new Problem(Severity.ERROR, at, path, Optional.of(value), expected, Optional.empty());
     }
 
-    /** Something is missing. */
+    /** Creates an error about a missing value. */
     public static Problem missing(Location at, String path, String expected) {
         return new Problem(Severity.ERROR, at, path, Optional.empty(), expected, Optional.empty());
     }
@@ -49,17 +49,17 @@ public record Problem(Severity severity, Location at, String path, Optional<Stri
         return new Problem(Severity.WARNING, at, path, Optional.empty(), what, Optional.empty());
     }
 
-    /** The same with a hint at what was meant. */
+    /** Returns a copy with a hint at what was meant. */
     public Problem hinting(Optional<String> text) {
         return new Problem(severity, at, path, value, expected, text);
     }
 
-    /** The same without the value, because it is secret. */
+    /** Returns a copy without the value, for a field that holds a secret. */
     public Problem concealed() {
         return new Problem(severity, at, path, Optional.empty(), expected, hint);
     }
 
-    /** One line: place, field, what was found, what was expected, what was probably meant. */
+    /** Formats the problem as one line with the location, field, actual value, expected value and hint. */
     @Override
     public String toString() {
         StringBuilder line = new StringBuilder(at.toString()).append(": ");

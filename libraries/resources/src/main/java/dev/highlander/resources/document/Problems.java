@@ -24,12 +24,15 @@ public final class Problems {
         }
     }
 
-    /** Whether the document must be refused. */
+    /** Returns whether the document must be refused. */
     public boolean hasErrors() {
         return errors;
     }
 
-    /** What was found, in the order of finding; the last one says how many were left out, if any were. */
+    /**
+     * Returns the problems in the order in which they were found. If the limit was exceeded, a last entry says how many
+     * were omitted.
+     */
     public List<Problem> list() {
         List<Problem> all = new ArrayList<>(found);
         if (left > 0) {

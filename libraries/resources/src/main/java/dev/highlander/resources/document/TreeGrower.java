@@ -12,9 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grows a {@link Value} tree from the events of a parser, with a stack of its own and limits on everything.
+ * Builds a {@link Value} tree from the events of a YAML parser. It uses no recursion, and limits the tree's depth and
+ * size.
  *
- * <p>Each method answers whether reading may go on: after {@code false} the document is given up and a problem says why.
+ * <p>Each method returns whether parsing may continue. If it returns {@code false}, it has reported the reason as a
+ * problem.
  */
 final class TreeGrower {
     static final int DEEPEST = 64;
@@ -195,7 +197,7 @@ final class TreeGrower {
             }
         }
 
-        /** A merge key takes what the mapping itself does not say; of several sources the earlier wins. */
+        /** Applies a merge key. The mapping's own keys take precedence, and then those of earlier sources. */
         private void merge(Value.Scalar key, Value source) {
             switch (source) {
                 case Value.Mapping m -> m.members().forEach(merged::putIfAbsent);

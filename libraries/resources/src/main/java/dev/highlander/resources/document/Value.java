@@ -5,21 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A value of a document, with the place where it was written. Immutable and without cycles. */
+/**
+ * A node of a parsed YAML or JSON document, with its source location. It is a scalar, a list or a mapping. The tree is
+ * immutable and has no cycles.
+ */
 public sealed interface Value {
 
-    /** Where the value begins. */
+    /** Returns where the value begins. */
     Location at();
 
-    /** What to call this value in a message: {@code "a list"}, {@code "a mapping"}, or the text itself. */
+    /** Returns what to call this value in a message: {@code "a list"}, {@code "a mapping"}, or the text itself. */
     String describe();
 
-    /** Whether it is null, or was left without a value. */
+    /** Returns whether it is null, or was left without a value. */
     default boolean isNull() {
         return this instanceof Scalar scalar && scalar.look() == Look.NOTHING;
     }
 
-    /** The value under a name, if this is a mapping that has one that is not null. */
+    /** Returns the value under a name, if this is a mapping that has one that is not null. */
     default Optional<Value> member(String name) {
         return this instanceof Mapping mapping
                 ? Optional.ofNullable(mapping.members().get(name)).map(Member::value).filter(value -> !value.isNull())
@@ -32,10 +35,10 @@ public sealed interface Value {
     }
 
     /**
-     * A single value.
+     * A string, number, boolean or null.
      *
      * @param text as written, without quotes
-     * @param look what it looks like
+     * @param look the inferred YAML type
      */
     record Scalar(Location at, String text, Look look) implements Value {
         @Override
@@ -43,17 +46,20 @@ public sealed interface Value {
             return look == Look.NOTHING ? "nothing" : text;
         }
 
-        /** As a boolean; {@code yes} and {@code on} are true, as for kubectl. */
+        /** Parses the text as a boolean; {@code yes} and {@code on} are true, as for kubectl. */
         public Optional<Boolean> bool() {
             return PlainScalars.bool(text);
         }
 
-        /** As a number; without quotes, {@code 0644} is octal and {@code 0x1F} hexadecimal, as for kubectl. */
+        /**
+         * Parses the text as a number; without quotes, {@code 0644} is octal and {@code 0x1F} hexadecimal, as for
+         * kubectl.
+         */
         public Optional<BigDecimal> number() {
             return look == Look.TEXT ? PlainScalars.decimal(text) : PlainScalars.number(text);
         }
 
-        /** The {@link #number}, if it is whole and fits 64 bits. */
+        /** Returns the {@link #number}, if it is whole and fits 64 bits. */
         public Optional<Long> integer() {
             try {
                 return number().map(BigDecimal::longValueExact);
@@ -75,9 +81,7 @@ public sealed interface Value {
         }
     }
 
-    /**
-     * Names with values, in the order in which they were written; no name stands twice.
-     */
+    /** A mapping with unique keys, in the order in which they were written. */
     record Mapping(Location at, Map<String, Member> members) implements Value {
         public Mapping {
             members = java.util.Collections.unmodifiableMap(new java.util.LinkedHashMap<>(members));
@@ -90,7 +94,7 @@ public sealed interface Value {
     }
 
     /**
-     * A name in a mapping and what it stands for.
+     * The value of one key in a mapping.
      *
      * @param nameAt where the name was written
      */

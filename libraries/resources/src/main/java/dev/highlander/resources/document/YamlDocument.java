@@ -18,12 +18,18 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Reads YAML (so JSON too) into {@link Value} trees, with the booleans and numbers of kubectl.
+ * Parses YAML or JSON into {@link Value} trees. Booleans and numbers are read as kubectl reads them, and anchors and
+ * merge keys ({@code <<}) are supported.
  *
- * <p>The tree is grown from the parser's events without recursion, so that deep nesting can't exhaust the stack. Anchors and merge keys
- * ({@code <<}) work; an alias inside its own anchor, more than {@value TreeGrower#MOST_VALUES} values once aliases are counted out,
- * aliases that add more than {@value TreeGrower#MOST_ALIASED} characters, nesting
- * deeper than {@value TreeGrower#DEEPEST} and a text over {@value #MOST_CHARACTERS} characters are problems.
+ * <p>To protect the stack and the heap, a document is rejected if it has:
+ *
+ * <ul>
+ * <li>more than {@value #MOST_CHARACTERS} characters;
+ * <li>more than {@value TreeGrower#DEEPEST} levels of nesting;
+ * <li>more than {@value TreeGrower#MOST_VALUES} values after its aliases are expanded;
+ * <li>aliases that add more than {@value TreeGrower#MOST_ALIASED} characters; or
+ * <li>an alias inside its own anchor.
+ * </ul>
  */
 public final class YamlDocument {
     /** A Kubernetes object is at most 1.5 MiB; a list of workloads much less. */
@@ -43,14 +49,17 @@ public final class YamlDocument {
      *
      * @param source the file's name, for messages
      * @param text the file's content
-     * @param problems where faults go
-     * @return the tree; nothing if the document is empty or cannot be read as YAML at all (then with a problem)
+     * @param problems collects validation errors
+     * @return the tree; empty if the document is empty or cannot be read as YAML at all (then with a problem)
      */
     public static Optional<Value> read(String source, String text, Problems problems) {
         return read(source, text, MOST_CHARACTERS, new TreeGrower(problems, true), problems).stream().findFirst();
     }
 
-    /** The same for somebody else's Kubernetes manifest: it may be sixteen times as large, and of duplicate keys the last one counts, as for kubectl. */
+    /**
+     * Reads a third-party Kubernetes manifest. It may be sixteen times as large as a config file. If a key is repeated,
+     * the last value wins, as in kubectl.
+     */
     public static Optional<Value> readManifest(String source, String text, Problems problems) {
         return read(source, text, MOST_CHARACTERS * MANIFEST_FACTOR, new TreeGrower(problems, true, true), problems)
                 .stream().findFirst();
@@ -114,8 +123,8 @@ public final class YamlDocument {
     }
 
     /**
-     * The text of a file: UTF-16 if it begins with that byte order mark, as what PowerShell writes does, else UTF-8. Malformed bytes become replacement
-     * characters, which the parser then points at or keeps inside a text.
+     * Decodes a file as UTF-8, or as UTF-16 if it starts with that byte order mark, as files from PowerShell do.
+     * Malformed bytes become replacement characters.
      */
     public static String text(byte[] file) {
         int mark = file.length < 2 ? 0 : ((file[0] & 0xFF) << 8) | (file[1] & 0xFF);

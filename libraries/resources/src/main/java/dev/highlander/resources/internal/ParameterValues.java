@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the values of a cron job's {@code parameters} may be, as defaults and for one run. */
+/** Validates the values of a cron job's {@code parameters}, both the defaults and those given for a single run. */
 public final class ParameterValues {
     /** The history stores them with each run. */
     private static final int MAX_BYTES = 1024;

@@ -5,7 +5,10 @@ import dev.highlander.resources.RestartPolicy;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 
-/** How the failed attempts of a cron job's run, or of a process, are retried. */
+/**
+ * Defines the default retry limits of cron jobs and processes, and decides whether a cron job retries in the same pod
+ * or in a new one.
+ */
 public final class Retries {
     /** Kubernetes' default. */
     public static final int DEFAULT_BACKOFF_LIMIT = 6;

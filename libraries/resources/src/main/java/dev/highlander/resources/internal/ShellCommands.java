@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Splits a POSIX shell script into its commands, far enough to tell operators from quoted text, comments, here-documents and {@code case} patterns. It
- * accepts any text, and takes linear time.
+ * Splits a POSIX shell script into its commands, far enough to tell operators from quoted text, comments,
+ * here-documents and {@code case} patterns. It accepts any text, and takes linear time.
  */
 public final class ShellCommands {
     private static final int MAX_NESTING = 50;

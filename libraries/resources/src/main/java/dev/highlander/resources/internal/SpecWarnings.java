@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds the settings of a valid spec that cannot work, or have no effect. {@code validate} and {@code describe} show them. */
+/**
+ * Finds the settings of a valid spec that cannot work, or have no effect. {@code validate} and {@code describe} show
+ * them.
+ */
 public final class SpecWarnings {
     /** Container runtimes refuse a lower limit, or kill the container while it starts. */
     private static final BigDecimal LEAST_MEMORY = BigDecimal.valueOf(4 << 20);

@@ -1,4 +1,7 @@
-/** Checks of workloads that Highlander's modules share. No API: it may change in any release. */
+/**
+ * Checks of workloads that Highlander's modules share. This package is not part of the API, and may change in any
+ * release.
+ */
 @NullMarked
 package dev.highlander.resources.internal;
 

@@ -36,17 +36,17 @@ public record Affinity(
 
     /** How a node's label is compared. */
     public enum NodeOperator {
-        /** It has one of the values. */
+        /** The label has one of the values. */
         In,
-        /** It has none of the values, or is not there. */
+        /** The label is absent, or has none of the values. */
         NotIn,
-        /** It is there. */
+        /** The label is present. */
         Exists,
-        /** It is not there. */
+        /** The label is absent. */
         DoesNotExist,
-        /** It is a greater number. */
+        /** The label is a number greater than the value. */
         Gt,
-        /** It is a smaller number. */
+        /** The label is a number less than the value. */
         Lt
     }
 
@@ -85,13 +85,13 @@ public record Affinity(
 
     /** How a label is compared. */
     public enum Operator {
-        /** It has one of the values. */
+        /** The label has one of the values. */
         In,
-        /** It has none of the values, or is not there. */
+        /** The label is absent, or has none of the values. */
         NotIn,
-        /** It is there. */
+        /** The label is present. */
         Exists,
-        /** It is not there. */
+        /** The label is absent. */
         DoesNotExist
     }
 }

@@ -41,7 +41,7 @@ public final class Binder {
      * Reads a record.
      *
      * @param path where the value stands in its document, for messages; may be empty
-     * @return the record; nothing if something in it was refused
+     * @return the record; empty if something in it was refused
      */
     public <R extends Record> Optional<R> read(Class<R> type, Value value, String path) {
         return record(Shape.of(type), value, path).map(type::cast);
@@ -161,7 +161,7 @@ public final class Binder {
         return Optional.ofNullable(found);
     }
 
-    /** What stands for a field that was left out: its default, or emptiness of its kind. */
+    /** Returns the value of an omitted field: its default, or an empty value of its type. */
     private Optional<?> absent(Shape.Named field, Shape.Kind kind, Location at, String path) {
         String byDefault = field.field().byDefault();
         return switch (kind) {

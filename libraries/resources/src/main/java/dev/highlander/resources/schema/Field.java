@@ -19,13 +19,13 @@ public @interface Field {
     /** Another field that can stand in for this one, so that a schema requires one of the two; empty for none. */
     String unless() default "";
 
-    /** What a text, an element of a list or a value of a mapping must look like. */
+    /** The format of a string field, or of the strings in a list or a mapping. */
     Format format() default Format.TEXT;
 
-    /** What a name in a mapping must look like. */
+    /** The format of a mapping's keys. */
     Format names() default Format.TEXT;
 
-    /** The value taken when it is left out, as it would be written; empty for none. */
+    /** The default value, as it would be written in YAML; empty for none. */
     String byDefault() default "";
 
     /** Other names for the same field, accepted as well. */
@@ -37,7 +37,7 @@ public @interface Field {
     /** The greatest number accepted, and the greatest length of a list. */
     long max() default Integer.MAX_VALUE;
 
-    /** In a list of records: the component by which elements are told apart; no two may have the same. */
+    /** For a list of records, the component that must be unique among its elements. */
     String listKey() default "";
 
     /**
@@ -48,11 +48,11 @@ public @interface Field {
 
     /** Where a field must be present. */
     enum Presence {
-        /** Nowhere. */
+        /** The field may always be omitted. */
         OPTIONAL,
-        /** In a custom resource; a config file may leave it out. */
+        /** The field is required in a custom resource, but optional in a config file. */
         REQUIRED_IN_CUSTOM_RESOURCE,
-        /** Everywhere. */
+        /** The field is always required. */
         REQUIRED
     }
 }

@@ -94,7 +94,7 @@ public enum Format {
         this.further = further;
     }
 
-    /** Whether a text is of this format. */
+    /** Returns whether a text is of this format. */
     public boolean accepts(String text) {
         return text.length() <= longest && pattern.map(p -> p.matcher(text).matches()).orElse(true)
                 && further.test(text);
@@ -105,7 +105,7 @@ public enum Format {
         return expected;
     }
 
-    /** The regular expression that a text of this format matches as a whole, if there is one. */
+    /** Returns the regular expression that a text of this format matches as a whole, if there is one. */
     public Optional<String> pattern() {
         return pattern.map(Pattern::pattern);
     }
@@ -114,7 +114,7 @@ public enum Format {
         return longest;
     }
 
-    /** Why a text is not of this format. */
+    /** Returns why a text is not of this format. */
     String explain(String rejected) {
         return this == CRON && rejected.length() <= longest ? CrontabSyntax.explain(rejected) : expected;
     }

@@ -6,17 +6,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 
 /**
- * Writes the structural OpenAPI v3 schema of a record type, as custom resource definitions hold it, from the same
- * {@link Field}s by which {@link Binder} reads.
+ * Generates the structural OpenAPI v3 schema of a record type, for use in a CRD. It reads the same {@link Field}
+ * annotations as {@link Binder}.
  *
- * <p>Nothing is left open: an API server refuses (or, if its client does not ask for strictness, prunes) what no field names.
+ * <p>The schema allows no unknown fields. An API server rejects them, or drops them if the client does not ask for
+ * strict validation.
  */
 public final class JsonSchema {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private JsonSchema() {}
 
-    /** The schema of a record type as it stands in a custom resource. */
+    /** Returns the schema of a record type as it stands in a custom resource. */
     public static ObjectNode of(Class<? extends Record> type) {
         return object(Shape.of(type));
     }

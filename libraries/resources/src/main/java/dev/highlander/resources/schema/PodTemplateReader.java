@@ -12,7 +12,9 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a PodTemplateSpec by {@link PodTemplateSchema}, and reports each unknown field and wrong type with its path. */
+/**
+ * Reads a PodTemplateSpec by {@link PodTemplateSchema}, and reports each unknown field and wrong type with its path.
+ */
 final class PodTemplateReader {
     static final JsonMapper MAPPER = new JsonMapper();
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;

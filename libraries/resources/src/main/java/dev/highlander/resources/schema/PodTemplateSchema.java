@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The structural schema of a PodTemplateSpec, derived from the client's model classes. It has no descriptions, so that a CRD stays well below the
- * 256 KiB annotation limit of client-side {@code kubectl apply}.
+ * The structural schema of a PodTemplateSpec, derived from the client's model classes. It has no descriptions, so that
+ * a CRD stays well below the 256 KiB annotation limit of client-side {@code kubectl apply}.
  */
 final class PodTemplateSchema {
     static final String INT_OR_STRING = "x-kubernetes-int-or-string";

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Writes a record as the document that {@link Binder} would read it from. What is left out or empty is not written. */
+/** Serializes a record to the JSON that {@link Binder} reads. Absent and empty fields are omitted. */
 public final class RecordWriter {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private RecordWriter() {}
 
-    /** The record as JSON. */
+    /** Returns the record as JSON. */
     public static ObjectNode write(Record value) {
         ObjectNode document = JSON.objectNode();
         write(value, document);

@@ -9,7 +9,7 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Reads single values: texts of a format, numbers in bounds, flags, spans of time, choices. */
+/** Parses and validates scalar fields: strings, numbers, booleans, durations and enum values. */
 final class Scalars {
     private Scalars() {}
 

@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A record type as a description of what may be written: its components with their types, in order.
+ * Describes the components of a record type, in order, for parsing documents and generating schemas.
  *
- * <p>Component types are text, {@code int}, {@code long}, {@code double}, {@code boolean}, {@link Duration}, enums, records, lists and maps of text of
- * these, and {@link Optional}s of any. Anything else is a mistake of ours and fails when the shape is made.
+ * <p>A component may be a string, {@code int}, {@code long}, {@code double}, {@code boolean}, {@link Duration}, enum or
+ * record. It may also be a list, a map with string keys, or an {@link Optional} of these. Any other type is a
+ * programming error, and fails when the shape is created.
  */
 final class Shape {
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {

@@ -19,12 +19,12 @@ public record HashRange(
     /** The whole ring. */
     public static final HashRange ALL = new HashRange(0, LAST);
 
-    /** How many positions. */
+    /** Returns the number of positions in the range. */
     public long size() {
         return end - start + 1;
     }
 
-    /** Whether a position is among them. */
+    /** Returns whether the range contains a position. */
     public boolean contains(long position) {
         return start <= position && position <= end;
     }

@@ -24,7 +24,7 @@ public enum LoadBalanceStrategy {
         this.text = text;
     }
 
-    /** As it is written. */
+    /** Returns the value as it is written in YAML. */
     @Override
     public String toString() {
         return text;

@@ -45,19 +45,19 @@ public final class ShardConfig extends CustomResource<ObjectNode, ShardConfigSta
         return read(JsonDocument.of(Location.of(name), spec), problems);
     }
 
-    /** The same for a spec from a file. */
+    /** Parses and validates a spec that was read from a file. */
     public static Optional<ShardConfigSpec> read(Value value, Problems problems) {
         return new Binder(Dialect.CUSTOM_RESOURCE, problems).read(ShardConfigSpec.class, value, "spec")
                 .filter(read -> ShardConfigRules.check(read, value.at(), problems));
     }
 
-    /** Its status; {@link ShardConfigStatus#UNKNOWN} if it has none. */
+    /** Returns its status; {@link ShardConfigStatus#UNKNOWN} if it has none. */
     @JsonIgnore
     public ShardConfigStatus statusOrUnknown() {
         return Objects.requireNonNullElse(getStatus(), ShardConfigStatus.UNKNOWN);
     }
 
-    /** The same object with another status. */
+    /** Returns a copy with another status. */
     public ShardConfig with(ShardConfigStatus status) {
         ShardConfig other = new ShardConfig();
         other.setMetadata(getMetadata());

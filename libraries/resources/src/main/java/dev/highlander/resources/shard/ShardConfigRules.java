@@ -15,13 +15,16 @@ import java.util.stream.Stream;
  * {@link #RULES}.
  */
 public final class ShardConfigRules {
-    /** Below this, what a busy processor or a slow API server does would look like the death of a worker. */
+    /**
+     * The shortest health check interval. With a shorter one, a busy CPU or a slow API server would make a live worker
+     * look dead.
+     */
     static final Duration SHORTEST_HEALTH_CHECK = Duration.ofSeconds(1);
-    /** A little less than what is asked for: the difference of two decimal fractions is rarely exact. */
+    /** The least difference between the scaling thresholds. It is just below 0.1, to allow for rounding errors. */
     private static final double CLOSEST_THRESHOLDS = 0.0999;
     /** Without it, consolidated workers would be at the threshold that adds one again. */
     private static final double HEADROOM = 0.0499;
-    /** A workload keeps its place when its custom resource is gone and its pods are not, or when it is made anew. */
+    /** Workloads are sharded by name, so that one keeps its shard when its custom resource is deleted or recreated. */
     private static final String WORKLOAD_KEY = "namespace/name";
 
     /**
@@ -60,7 +63,7 @@ public final class ShardConfigRules {
 
     private ShardConfigRules() {}
 
-    /** Whether a spec is consistent; every fault is reported. */
+    /** Returns whether a spec is consistent; every fault is reported. */
     static boolean check(ShardConfigSpec spec, Location at, Problems problems) {
         List<Optional<Problem>> faults = List.of(
                 fault(spec.minShards() > spec.maxShards(), at, "minShards", spec.minShards(),

@@ -35,7 +35,7 @@ public record ShardConfigSpec(
     /** The greatest number of shards. */
     public static final int MOST_SHARDS = 1000;
 
-    /** A spec without a cost policy. */
+    /** Creates a spec without a cost policy. */
     public ShardConfigSpec(int minShards, int maxShards, double scaleUpThreshold, double scaleDownThreshold,
             LoadBalanceStrategy loadBalanceStrategy, Duration healthCheckInterval, Optional<Size> resources,
             List<Selection> sharded, String keyBy,
@@ -59,7 +59,7 @@ public record ShardConfigSpec(
             @Field(doc = "Resource requests, such as cpu: 200m, memory: 256Mi.", names = Format.LABEL_NAME, format = Format.QUANTITY) Map<String, String> requests,
             @Field(doc = "Resource limits.", names = Format.LABEL_NAME, format = Format.QUANTITY) Map<String, String> limits) {}
 
-    /** Objects of one kind. */
+    /** Selects the objects of one kind that are to be sharded. */
     public record Selection(
             @Field(doc = "Group and version, such as apps/v1.", presence = Field.Presence.REQUIRED, format = Format.API_VERSION) String apiVersion,
             @Field(doc = "Kind, such as Deployment.", presence = Field.Presence.REQUIRED, format = Format.KIND) String kind,
@@ -78,7 +78,7 @@ public record ShardConfigSpec(
             @Field(doc = "Consecutive failed attempts after which an object becomes a dead letter.", min = 1, max = 1000, byDefault = "10") int attempts,
             @Field(doc = "How often each dead letter gets one more attempt; at least 1s. If unset, it waits for a change or for `highlander shards retry`.") Optional<Duration> resyncPeriod) {
 
-        /** Settings without a resync period. */
+        /** Creates settings without a resync period. */
         public Processing(Optional<Exec> exec, Optional<Http> http, Optional<Java> java, Optional<Workloads> workloads,
                 int concurrency, int batch, Duration timeout, int attempts) {
             this(exec, http, java, workloads, concurrency, batch, timeout, attempts, Optional.empty());
@@ -97,7 +97,7 @@ public record ShardConfigSpec(
     public record Java(
             @Field(doc = "The class's full name.", presence = Field.Presence.REQUIRED, format = Format.FILLED) String type) {}
 
-    /** Workloads of Highlander's own kinds. */
+    /** A processor that manages Highlander's own workloads. */
     public record Workloads(
             @Field(doc = "The tenant whose workloads they are: those with its label, and those without one in the config's namespace.", format = Format.LABEL_VALUE, byDefault = "default") String tenant) {}
 
@@ -109,7 +109,7 @@ public record ShardConfigSpec(
             @Field(doc = "The workers' service account; if unset, the manager creates one with only the permissions that they need.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
             @Field(doc = "A whole PodTemplateSpec. The other fields are merged over it; the worker is the container named worker, else the first.") Optional<PodTemplateSpec> template) {
 
-        /** Workers without a template. */
+        /** Creates the settings of workers without a pod template. */
         public Workers(boolean managed, Optional<String> image, List<String> command,
                 Optional<String> serviceAccountName) {
             this(managed, image, command, serviceAccountName, Optional.empty());

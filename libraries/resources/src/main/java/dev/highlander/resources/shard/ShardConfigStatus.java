@@ -45,7 +45,7 @@ public record ShardConfigStatus(
         conditions = List.copyOf(Objects.requireNonNullElse(conditions, List.of()));
     }
 
-    /** A status without undone work. */
+    /** Creates a status without dead letters or waiting objects. */
     public ShardConfigStatus(long term, long observedGeneration, int shards, int desiredShards, double load, int moving,
             @Nullable String lastScaleTime, List<Condition> conditions) {
         this(term, observedGeneration, shards, desiredShards, load, moving, lastScaleTime, conditions, 0, null);

@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 public final class ShardInstance extends CustomResource<ShardInstanceSpec, ShardInstanceStatus> implements Namespaced {
     private static final long serialVersionUID = 1;
 
-    /** Its status; {@link ShardInstanceStatus#SILENT} if it has none. */
+    /** Returns its status; {@link ShardInstanceStatus#SILENT} if it has none. */
     @JsonIgnore
     public ShardInstanceStatus statusOrSilent() {
         return Objects.requireNonNullElse(getStatus(), ShardInstanceStatus.SILENT);
     }
 
-    /** The same object with another spec. */
+    /** Returns a copy with another spec. */
     public ShardInstance with(ShardInstanceSpec spec) {
         return with(spec, getStatus());
     }
 
-    /** The same object with another status. */
+    /** Returns a copy with another status. */
     public ShardInstance with(ShardInstanceStatus status) {
         return with(getSpec(), status);
     }
@@ -44,7 +44,7 @@ public final class ShardInstance extends CustomResource<ShardInstanceSpec, Shard
         return other;
     }
 
-    /** Whether a user has asked to drain the shard. */
+    /** Returns whether a user has asked to drain the shard. */
     @JsonIgnore
     public boolean isDrainAsked() {
         return getMetadata().getLabels() != null

@@ -49,18 +49,18 @@ public record ShardInstanceSpec(
         recovering = List.copyOf(Objects.requireNonNullElse(recovering, List.of()));
     }
 
-    /** A spec without recovering ranges. */
+    /** Creates a spec without recovering ranges. */
     public ShardInstanceSpec(String shardId, String config, long epoch, String holder, @Nullable HashRange hashRange,
             List<HashRange> hashRanges, List<Leaving> leaving, List<Arriving> arriving) {
         this(shardId, config, epoch, holder, hashRange, hashRanges, leaving, arriving, List.of());
     }
 
-    /** A shard that has just joined. */
+    /** Returns the empty spec of a shard that has just joined. */
     public static ShardInstanceSpec joining(String shardId, String config) {
         return new ShardInstanceSpec(shardId, config, 0, "", null, List.of(), List.of(), List.of());
     }
 
-    /** The same with another epoch. */
+    /** Returns a copy with another epoch. */
     public ShardInstanceSpec withEpoch(long other) {
         return new ShardInstanceSpec(shardId, config, other, holder, hashRange, hashRanges, leaving, arriving,
                 recovering);

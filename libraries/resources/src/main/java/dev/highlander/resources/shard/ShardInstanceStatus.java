@@ -85,7 +85,7 @@ public record ShardInstanceStatus(
         retries = List.copyOf(Objects.requireNonNullElse(retries, List.of()));
     }
 
-    /** A status with the fields of 0.5.0. */
+    /** Creates a status with the fields of 0.5.0. */
     public ShardInstanceStatus(ShardPhase phase, long epoch, @Nullable WorkerProcess holder,
             @Nullable WorkerProcess candidate, long heartbeat, long leaseMillis, @Nullable String lastHeartbeat,
             double load, int capacity, int queueDepth, int keys, List<String> assignedResources, long processed,
@@ -160,8 +160,8 @@ public record ShardInstanceStatus(
         }
 
         /**
-         * Whether both processes belong to the same pod. If so, only one can be alive, since a container never runs
-         * twice at once.
+         * Returns whether both processes belong to the same pod. If so, only one can be alive, since a container never
+         * runs twice at once.
          */
         public boolean isOfSamePod(WorkerProcess other) {
             return !podUid.isEmpty() && podUid.equals(other.podUid);

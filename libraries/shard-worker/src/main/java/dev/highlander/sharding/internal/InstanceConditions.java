@@ -4,7 +4,10 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.shard.ShardPhase;
 import java.util.List;
 
-/** The conditions of a ShardInstance, as kstatus reads them. Every heartbeat carries them, so Reconciling and Stalled are present only while true. */
+/**
+ * Builds the status conditions of a ShardInstance, following the kstatus convention. Every heartbeat includes them, so
+ * {@code Reconciling} and {@code Stalled} are omitted while they are false.
+ */
 public final class InstanceConditions {
     private static final String CANNOT_READ = "WorkerCannotRead";
 

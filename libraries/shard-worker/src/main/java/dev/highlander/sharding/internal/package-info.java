@@ -1,4 +1,7 @@
-/** What workers and the manager share. No API: these types may change in any release. */
+/**
+ * Code that shard workers and the shard manager share. This package is not part of the API, and may change in any
+ * release.
+ */
 @NullMarked
 package dev.highlander.sharding.internal;
 

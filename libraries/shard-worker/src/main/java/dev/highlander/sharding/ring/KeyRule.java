@@ -135,7 +135,7 @@ public sealed interface KeyRule {
         return (hash ^ (hash >>> 33)) >>> 32;
     }
 
-    /** The 64-bit FNV-1a hash of a text's UTF-8 bytes, by Fowler, Noll and Vo. */
+    /** Returns the 64-bit FNV-1a hash of a text's UTF-8 bytes, by Fowler, Noll and Vo. */
     static long hash(String text) {
         long hash = 0xCBF2_9CE4_8422_2325L;
         for (byte one : text.getBytes(StandardCharsets.UTF_8)) {

@@ -43,12 +43,12 @@ public final class Ring {
         return builder.build();
     }
 
-    /** The shard of a position, a number from 0 to 2³²-1. */
+    /** Returns the shard of a position, a number from 0 to 2³²-1. */
     public Optional<String> shardAt(long position) {
         return shardOf(SlotSet.slotOf(position));
     }
 
-    /** The shard of a slot. */
+    /** Returns the shard of a slot. */
     public Optional<String> shardOf(int slot) {
         short place = table[slot];
         return place == 0 ? Optional.empty() : Optional.of(shards.get(place - 1));

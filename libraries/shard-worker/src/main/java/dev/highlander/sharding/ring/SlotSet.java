@@ -32,12 +32,12 @@ public final class SlotSet {
         this.slots = slots;
     }
 
-    /** The slot of a position, a number from 0 to 2³²-1. */
+    /** Returns the slot of a position, a number from 0 to 2³²-1. */
     public static int slotOf(long position) {
         return (int) (position >>> POSITION_BITS);
     }
 
-    /** The first position of a slot. */
+    /** Returns the first position of a slot. */
     static long start(int slot) {
         return (long) slot << POSITION_BITS;
     }
@@ -105,17 +105,17 @@ public final class SlotSet {
         return cover;
     }
 
-    /** Whether the set contains the slot. */
+    /** Returns whether the set contains the slot. */
     public boolean contains(int slot) {
         return slots.get(slot);
     }
 
-    /** Whether this is a superset of {@code others}. */
+    /** Returns whether this is a superset of {@code others}. */
     public boolean containsAll(SlotSet others) {
         return others.minus(this).isEmpty();
     }
 
-    /** Whether the sets have a slot in common. */
+    /** Returns whether the sets have a slot in common. */
     public boolean intersects(SlotSet others) {
         return slots.intersects(others.slots);
     }

@@ -14,15 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds an object that kills its worker. The journal is a checkpoint of what the {@link Failures} would be if this process died now, which the
- * slots' next owner adopts like any saved state.
+ * Identifies an object whose processing crashes its worker, so that the object cannot crash one worker after another.
+ * The journal is a checkpoint of what the {@link Failures} would be if this process died now, which the slots' next
+ * owner adopts like any saved state.
  *
  * <ol>
  * <li>Normally there is no journal. After a death, the manager marks the worker's slots as recovering.
  * <li>The tasks in flight in those slots are written in the background, so an ordinary recovery waits for no write.
- * <li>If that worker dies too, those tasks' objects are suspects. Each task of the slots is now written before it starts, which also catches an
- * object that kills at once.
- * <li>A suspect runs alone, and only a death then can make it a dead letter. It stays in the journal, to outlast other deaths.
+ * <li>If that worker dies too, those tasks' objects are suspects. Each task of the slots is now written before it
+ *     starts, which also catches an object that kills at once.
+ * <li>A suspect runs alone, and only a death then can make it a dead letter. It stays in the journal, to outlast other
+ *     deaths.
  * </ol>
  *
  * <p>{@link #begin} and {@link #end} are thread-safe; the rest is for the reporting thread.

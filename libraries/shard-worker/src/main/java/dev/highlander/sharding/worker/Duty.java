@@ -13,7 +13,7 @@ public interface Duty extends Membership.Following, AutoCloseable {
         return Optional.empty();
     }
 
-    /** How long a task may take, and so how long a shutdown waits for one; zero if tasks have no timeout. */
+    /** Returns how long a task may take, and so how long a shutdown waits for one, or zero if tasks have no timeout. */
     default Duration taskTimeout() {
         return Duration.ZERO;
     }

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The objects whose last attempt failed, dead letters among them. They move with their slots, as gzipped JSON. Thread-safe. */
+/**
+ * Tracks the objects whose last attempt failed. That includes dead letters, which have used up their attempts. When
+ * slots move to another worker, their entries go with them as gzipped JSON. Thread-safe.
+ */
 final class Failures implements StateTransfer.SlotState {
     private static final Logger log = LoggerFactory.getLogger(Failures.class);
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -32,7 +32,7 @@ public interface KeySource extends AutoCloseable {
     /** Sets the slots that the worker owns and those that it may own soon. Emits all keys of newly owned slots. */
     void follow(SlotSet owned, SlotSet arriving);
 
-    /** Whether all objects of the given arriving slots are cached. */
+    /** Returns whether all objects of the given arriving slots are cached. */
     default boolean knows(SlotSet arriving) {
         return true;
     }
@@ -46,7 +46,7 @@ public interface KeySource extends AutoCloseable {
         return get(key);
     }
 
-    /** The slot to which an object belongs. */
+    /** Returns the slot to which an object belongs. */
     int slotOf(GenericKubernetesResource object);
 
     /** Returns the number of objects in the owned slots. */

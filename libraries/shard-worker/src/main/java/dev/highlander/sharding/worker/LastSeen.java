@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A dead letter's state after its last attempt. A later change earns one more attempt, and the processor's own writes earn
- * none. Stored in a {@link Failure}, so it may only gain fields.
+ * The version of an object at the time of its last failed attempt, once it has become a dead letter. If the object
+ * changes later, it gets one more attempt, unless the processor itself made the change.
+ *
+ * <p>This record is stored within a {@link Failure}, so fields may be added but not removed.
  *
  * @param edited whether this version may be a correction that arrived during the attempt
- * @param retries how many attempts its changes have earned
+ * @param retries how many extra attempts its changes have caused
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record LastSeen(String resourceVersion, boolean edited, int retries) {

@@ -34,7 +34,7 @@ public final class LoadMeter {
         inWork += change;
     }
 
-    /** The load since the last call, 0 to 1. */
+    /** Returns the load since the last call, 0 to 1. */
     public synchronized double read() {
         advance();
         double load = since == begin ? (double) inWork / capacity : area / (since - begin) / capacity;

@@ -75,7 +75,10 @@ public final class Membership {
             Optional<String> readError) {
         static final Figures NONE = new Figures(0, 0, 0, 0, List.of(), 0, 0, List.of());
 
-        /** The figures of a worker that lists all its dead letters, and tracks neither waiting objects nor read errors. */
+        /**
+         * Creates the figures of a worker that lists all its dead letters, and tracks neither waiting objects nor read
+         * errors.
+         */
         public Figures(double load, int capacity, int queued, int keys, List<String> sample, long processed,
                 long failed, List<DeadLetter> deadLetters) {
             this(load, capacity, queued, keys, sample, processed, failed, deadLetters, deadLetters.size(),
@@ -92,8 +95,8 @@ public final class Membership {
         void owns(SlotSet owned, SlotSet arriving);
 
         /**
-         * Whether work on the arriving slots could start at once. Polled until true; their current owner keeps them
-         * until then.
+         * Returns whether work on the arriving slots could start at once. Polled until true; their current owner keeps
+         * them until then.
          */
         default boolean isPrepared(SlotSet arriving) {
             return true;
@@ -102,22 +105,29 @@ public final class Membership {
         /** Called when the worker gains slots, before any of their keys is processed. Called again if it throws. */
         default void inherits(SlotSet gained) {}
 
-        /** Like {@link #inherits(SlotSet)}; {@code recovering} is the part of {@code gained} whose earlier worker died. */
+        /**
+         * Like {@link #inherits(SlotSet)}; {@code recovering} is the part of {@code gained} whose earlier worker died.
+         */
         default void inherits(SlotSet gained, SlotSet recovering) {
             inherits(gained);
         }
 
-        /** The slots that may still hold an object that kills workers. Their next owner inherits them as recovering. */
+        /**
+         * Returns the slots that may still hold an object that kills workers. Their next owner inherits them as
+         * recovering.
+         */
         default SlotSet recovering() {
             return SlotSet.NONE;
         }
 
-        /** Queues the dead letter with this key again, or all for {@link ShardNames#RETRY_ALL}, and returns how many. */
+        /**
+         * Queues the dead letter with this key again, or all for {@link ShardNames#RETRY_ALL}, and returns how many.
+         */
         default int retry(String key) {
             return 0;
         }
 
-        /** Whether the {@link #figures} must be reported again before the next regular heartbeat. */
+        /** Returns whether the {@link #figures} must be reported again before the next regular heartbeat. */
         default boolean needsRecount() {
             return false;
         }
@@ -190,7 +200,7 @@ public final class Membership {
         return stopping;
     }
 
-    /** Whether the worker is stopping and no longer owns any slot. */
+    /** Returns whether the worker is stopping and no longer owns any slot. */
     public boolean isFinished() {
         return finished;
     }
@@ -401,7 +411,10 @@ public final class Membership {
         }
     }
 
-    /** Saves the state of the idle slots that no worker has taken over, for their next owner. To be called after the last turn, when no task can start. */
+    /**
+     * Saves the state of the idle slots that no worker has taken over, for their next owner. To be called after the
+     * last turn, when no task can start.
+     */
     void saveRemainingState() {
         counted = following.figures();
         SlotSet idle = tenure.ownedOrLeaving().minus(tenure.busy());

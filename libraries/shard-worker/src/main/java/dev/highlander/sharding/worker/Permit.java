@@ -25,7 +25,7 @@ public final class Permit implements AutoCloseable {
         this.done = done;
     }
 
-    /** The slot to which the key belongs. */
+    /** Returns the slot to which the key belongs. */
     public int slot() {
         return slot;
     }

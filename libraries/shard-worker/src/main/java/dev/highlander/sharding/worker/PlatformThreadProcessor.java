@@ -13,10 +13,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of a user's processor on platform threads. Virtual threads are not preempted, so on one of them a task that
- * computes would hold up the other tasks and the informers.
+ * Runs the tasks of a user's processor on platform threads. Virtual threads are not preempted, so on one of them a task
+ * that computes would hold up the other tasks and the informers.
  *
- * <p>The caller passes its interrupts on, and waits until the user's code has returned, because its permit must outlast the task.
+ * <p>The caller passes its interrupts on, and waits until the user's code has returned, because its permit must outlast
+ * the task.
  */
 final class PlatformThreadProcessor implements Processor {
     private static final long IDLE_SECONDS = 30;

@@ -34,8 +34,8 @@ public interface Processor extends AutoCloseable {
     }
 
     /**
-     * Whether to reprocess all objects of a gained slot, as an operator that builds its state by reconciling requires.
-     * If false, unchanged objects that the previous owner processed are skipped.
+     * Returns whether to reprocess all objects of a gained slot, as an operator that builds its state by reconciling
+     * requires. If false, unchanged objects that the previous owner processed are skipped.
      */
     default boolean beginsAnew() {
         return false;
@@ -58,8 +58,9 @@ public interface Processor extends AutoCloseable {
     default void adopt(SlotSet slots, byte[] state) {}
 
     /**
-     * Why this processor cannot work at present, such as a lost database connection; empty while it can. The worker's {@code /readyz} then
-     * responds with 503 and this text, which must hold no secret. The worker keeps its keys. Called at each probe from any thread; must not block.
+     * Returns why this processor cannot work at present, such as a lost database connection; empty while it can. The
+     * worker's {@code /readyz} then responds with 503 and this text, which must hold no secret. The worker keeps its
+     * keys. Called at each probe from any thread; must not block.
      */
     default Optional<String> healthProblem() {
         return Optional.empty();

@@ -30,7 +30,7 @@ public final class Processors {
         return processing.java().map(java -> java(java.type())).orElse(NO_OP);
     }
 
-    /** Whether a processor runs none of the user's code in this JVM. */
+    /** Returns whether a processor runs none of the user's code in this JVM. */
     static boolean isBuiltIn(Processor processor) {
         return processor instanceof ExecProcessor || processor instanceof HttpProcessor || NO_OP.equals(processor);
     }

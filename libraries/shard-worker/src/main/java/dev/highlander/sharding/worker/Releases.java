@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks which leaving slots a worker has released: rule 3 of the shard protocol, slot by slot. Not thread-safe. */
+/**
+ * Tracks which slots a worker has released while they move to another worker. A slot is released once it has no task in
+ * flight (rule 3 of the shard protocol). Not thread-safe.
+ */
 final class Releases {
     /** By the epoch at which they began to leave, because a slot may return and leave again. */
     private final Map<Long, SlotSet> released = new HashMap<>();

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
-/** Carries out each retry request among a shard's annotations once, also across restarts. Not thread-safe. */
+/**
+ * Executes the requests to retry dead letters, which users add to a ShardInstance as annotations. Each request is
+ * executed once, even if the worker restarts. Not thread-safe.
+ */
 final class RetryRequests {
     private final Map<String, RetryResult> results = new TreeMap<>();
 

@@ -135,8 +135,8 @@ public final class ShardWorker implements AutoCloseable {
     }
 
     /**
-     * The liveness check: whether the heartbeat thread is making progress or has stopped normally. If not, restart the
-     * worker.
+     * For a liveness probe, returns whether the heartbeat thread is making progress or has stopped normally. If not,
+     * restart the worker.
      */
     public boolean isLive() {
         return reporter.isAlive()
@@ -144,7 +144,7 @@ public final class ShardWorker implements AutoCloseable {
                 : membership.isStopping();
     }
 
-    /** The readiness check: whether the manager has admitted the worker and its lease is valid. */
+    /** For a readiness probe, returns whether the manager has admitted the worker and its lease is valid. */
     public boolean isReady() {
         return tenure.remaining().isPositive();
     }

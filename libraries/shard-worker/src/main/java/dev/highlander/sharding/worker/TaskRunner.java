@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a worker's tasks: concurrently, but one at a time per key, and only while the {@link Tenure} allows it. A failed
- * task is retried with backoff, and becomes a dead letter after its last attempt. Repeats and dead letters yield to new work.
+ * task is retried with backoff, and becomes a dead letter after its last attempt. Repeats and dead letters yield to new
+ * work.
  */
 final class TaskRunner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TaskRunner.class);

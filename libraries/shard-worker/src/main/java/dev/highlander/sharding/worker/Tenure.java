@@ -117,7 +117,7 @@ public final class Tenure {
         return Optional.empty();
     }
 
-    /** Whether a task of a slot may start at this moment. */
+    /** Returns whether a task of a slot may start at this moment. */
     boolean admits(int slot) {
         return admitting && owns(slot);
     }
@@ -134,7 +134,7 @@ public final class Tenure {
         }
     }
 
-    /** Whether the process may work on keys of a slot at this moment. */
+    /** Returns whether the process may work on keys of a slot at this moment. */
     public boolean owns(int slot) {
         Grant now = grant;
         return now.mine && now.slots.contains(slot) && remaining().isPositive();
@@ -146,7 +146,7 @@ public final class Tenure {
         return now.mine ? now.slots : SlotSet.NONE;
     }
 
-    /** The slots that it owns, and those that are leaving it. */
+    /** Returns the slots that it owns, and those that are leaving it. */
     SlotSet ownedOrLeaving() {
         Grant now = grant;
         return now.mine
@@ -154,7 +154,7 @@ public final class Tenure {
                 : SlotSet.NONE;
     }
 
-    /** The slots with a task in flight. */
+    /** Returns the slots with a task in flight. */
     SlotSet busy() {
         return SlotSet.of(inWork.stream().mapToInt(Permit::slot));
     }
@@ -177,7 +177,7 @@ public final class Tenure {
         }
     }
 
-    /** Whether this process has lost the shard. That is final for its current token. */
+    /** Returns whether this process has lost the shard. That is final for its current token. */
     public synchronized boolean isOver() {
         return lease.begun && !grant.mine;
     }

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Since when each key has been queued, in flight or between attempts. Times are milliseconds since 1970. Thread-safe. */
+/**
+ * Records since when each key has been waiting to be processed, whether it is queued, in flight or between attempts.
+ * Times are milliseconds since 1970. Thread-safe.
+ */
 final class WaitingKeys {
     private final Map<Key, Wait> waits = new ConcurrentHashMap<>();
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the ShardInstance status that a worker reports. Pure. */
+/** Builds the ShardInstance status that a worker reports. It does no I/O. */
 final class WorkerStatuses {
     private WorkerStatuses() {}
 

@@ -8,7 +8,7 @@ import dev.highlander.ownership.time.TimeSource;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** Opens the URLs and data sources of MySQL and MariaDB. */
+/** Opens a MySQL lease store when {@code Highlander.connect} gets a MySQL or MariaDB URL or data source. */
 public final class MySqlProvider implements LeaseStoreProvider {
     @Override
     public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
-/** Opens PostgreSQL's URLs and data sources. */
+/** Opens a PostgreSQL lease store when {@code Highlander.connect} gets a PostgreSQL URL or data source. */
 public final class PostgresProvider implements LeaseStoreProvider {
     @Override
     public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {

@@ -1,4 +1,4 @@
-/** Registers this store with the entry point. No API. */
+/** Makes this store available to {@code Highlander.connect}. This package is not part of the API. */
 @NullMarked
 package dev.highlander.ownership.postgres.internal;
 

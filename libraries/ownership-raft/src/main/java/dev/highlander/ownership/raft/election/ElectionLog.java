@@ -49,7 +49,7 @@ public final class ElectionLog {
         }
     }
 
-    /** The number of elections that a member in this process has started, from Ratis' metrics. */
+    /** Returns the number of elections that a member in this process has started, from Ratis' metrics. */
     public static long begun(RaftGroupMemberId member) {
         MetricRegistryInfo elections = new MetricRegistryInfo(member.toString(),
                 RatisMetrics.RATIS_APPLICATION_NAME_METRICS, LeaderElectionMetrics.RATIS_LEADER_ELECTION_METRICS,

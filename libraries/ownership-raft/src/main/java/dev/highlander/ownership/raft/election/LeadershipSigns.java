@@ -67,7 +67,7 @@ public final class LeadershipSigns {
         overruled |= !preVote && leads() && itsTerm > term;
     }
 
-    /** The number of vote and pre-vote requests received. */
+    /** Returns the number of vote and pre-vote requests received. */
     public synchronized long voteRequests() {
         return voteRequests;
     }

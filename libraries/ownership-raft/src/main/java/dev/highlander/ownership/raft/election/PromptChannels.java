@@ -84,7 +84,7 @@ public final class PromptChannels {
         return channel;
     }
 
-    /** Whether the connection to a member is open. */
+    /** Returns whether the connection to a member is open. */
     public boolean isConnected(RaftPeerId peer) {
         try {
             return channel(peer).getState(false) == ConnectivityState.READY;

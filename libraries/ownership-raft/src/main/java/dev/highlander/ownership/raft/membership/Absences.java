@@ -34,7 +34,7 @@ public final class Absences {
         }
     }
 
-    /** How long a member has been missing from discovery; null if it is not missing. */
+    /** Returns how long a member has been missing from discovery, or null if it is not missing. */
     public @Nullable Duration of(String id, long nanos) {
         Long begun = since.get(id);
         return begun == null ? null : Duration.ofNanos(nanos - begun);

@@ -14,20 +14,21 @@ public interface Discovery {
     List<RaftMember> members() throws IOException;
 
     /**
-     * Whether the member list is dynamic. If so, an unreachable member that is no longer listed is eventually removed.
+     * Returns whether the member list is dynamic. If so, an unreachable member that is no longer listed is eventually
+     * removed.
      */
     boolean watched();
 
     /**
-     * Whether this node may bootstrap a group if none exists. Two nodes must never bootstrap separate groups, even if
-     * their discovery results differ.
+     * Returns whether this node may bootstrap a group if none exists. Two nodes must never bootstrap separate groups,
+     * even if their discovery results differ.
      *
      * @param self this node's id
      * @param named the latest result of {@link #members}
      */
     Founding founding(String self, List<RaftMember> named);
 
-    /** A static member list, which must be the same on every node. The members bootstrap the group together. */
+    /** Returns a static member list, which must be the same on every node. The members bootstrap the group together. */
     static Discovery fixed(List<RaftMember> members) {
         return new FixedMembers(members);
     }

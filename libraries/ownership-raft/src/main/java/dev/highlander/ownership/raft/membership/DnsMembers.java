@@ -66,12 +66,12 @@ public final class DnsMembers implements Discovery {
         this.names = names;
     }
 
-    /** Whether a members setting starts with {@code dns:}. */
+    /** Returns whether a members setting starts with {@code dns:}. */
     public static boolean accepts(String text) {
         return text.strip().startsWith("dns:");
     }
 
-    /** The member with this id, at its pod's DNS name. */
+    /** Returns the member with this id, at its pod's DNS name. */
     public RaftMember self(String id) {
         return new RaftMember(id, id + "." + service, port);
     }

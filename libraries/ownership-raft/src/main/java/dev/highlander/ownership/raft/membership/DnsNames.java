@@ -35,7 +35,7 @@ public final class DnsNames implements Names {
     private final List<String> domains;
     private final int ndots;
 
-    /** A resolver with this machine's DNS servers and search domains. */
+    /** Returns a resolver with this machine's DNS servers and search domains. */
     public static DnsNames ofMachine() {
         try {
             return configured("dns:", Files.readAllLines(RESOLVER));
@@ -45,7 +45,7 @@ public final class DnsNames implements Names {
         }
     }
 
-    /** A resolver with the search list and {@code ndots} from the lines of a {@code resolv.conf}. */
+    /** Returns a resolver with the search list and {@code ndots} from the lines of a {@code resolv.conf}. */
     static DnsNames configured(String server, List<String> resolvConf) {
         List<String> domains = List.of();
         int ndots = DEFAULT_NDOTS;

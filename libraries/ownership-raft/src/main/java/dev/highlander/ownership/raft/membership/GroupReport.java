@@ -28,7 +28,7 @@ public sealed interface GroupReport {
             listeners = Set.copyOf(listeners);
         }
 
-        /** Whether the node has never seen a leader. A new leader always appends an entry first. */
+        /** Returns whether the node has never seen a leader. A new leader always appends an entry first. */
         boolean isFresh() {
             return leader == null && last < 0;
         }

@@ -43,7 +43,7 @@ public final class MembershipRules {
 
     /** A change to one member. */
     public sealed interface Change {
-        /** The member's id. */
+        /** Returns the member's id. */
         String id();
 
         /** Promotes a listener to a voter. */
@@ -82,7 +82,7 @@ public final class MembershipRules {
         return Optional.empty();
     }
 
-    /** Whether a discovery result is plausible: it lists the leader and a majority of the voters. */
+    /** Returns whether a discovery result is plausible: it lists the leader and a majority of the voters. */
     public static boolean believable(Set<String> named, String leader, Collection<String> voters) {
         long known = voters.stream().filter(named::contains).count();
         return named.contains(leader) && known * 2 > voters.size();

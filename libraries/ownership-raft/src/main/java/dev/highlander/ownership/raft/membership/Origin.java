@@ -26,12 +26,12 @@ public record Origin(String group, List<RaftMember> members) {
         members = List.copyOf(members);
     }
 
-    /** The origin of a node that joined an existing group. */
+    /** Returns the origin of a node that joined an existing group. */
     public static Origin joined(String group) {
         return new Origin(group, List.of());
     }
 
-    /** Whether this node joined an existing group. */
+    /** Returns whether this node joined an existing group. */
     public boolean isJoined() {
         return members.isEmpty();
     }
@@ -81,7 +81,7 @@ public record Origin(String group, List<RaftMember> members) {
         DurableFiles.replace(file(folder, id), (group + "\n" + how + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether the origin file exists. */
+    /** Returns whether the origin file exists. */
     public static boolean exists(Path folder, UUID id) {
         return Files.exists(file(folder, id));
     }

@@ -95,7 +95,7 @@ public sealed interface Command {
         /** The entry must not exist. */
         public static final Condition ABSENT = new Condition(0);
 
-        /** The entry must still have this revision. */
+        /** Returns the condition that the entry still has this revision. */
         public static Condition unchangedSince(long revision) {
             return new Condition(revision);
         }

@@ -134,7 +134,7 @@ public final class CommandCodec {
         return Wire.read("command", bytes, in -> command(in, reads));
     }
 
-    /** The version in which a command was written. */
+    /** Returns the version in which a command was written. */
     public static int version(byte[] command) {
         return command.length == 0 ? OLDEST : Byte.toUnsignedInt(command[0]);
     }

@@ -52,8 +52,8 @@ public final class GroupClock {
     }
 
     /**
-     * This node's estimate of the group's time, which is never ahead of the leader's by more than clock drift. The
-     * leader uses it to timestamp commands.
+     * Returns this node's estimate of the group's time, which is never ahead of the leader's by more than clock drift.
+     * The leader uses it to timestamp commands.
      */
     public synchronized long now(long local) {
         return base + Math.max(0, local - baseSeen);

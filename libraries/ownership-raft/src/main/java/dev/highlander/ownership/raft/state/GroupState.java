@@ -72,47 +72,47 @@ public final class GroupState {
         };
     }
 
-    /** The state of a lease at the given group time. */
+    /** Returns the state of a lease at the given group time. */
     public Lease lease(LeaseName name, long now) {
         return read(name, Math.max(now, nanos));
     }
 
-    /** Whether the map has any entry. */
+    /** Returns whether the map has any entry. */
     public boolean usesMap() {
         return !map.isEmpty();
     }
 
-    /** An entry of the map; null if there is none. */
+    /** Returns an entry of the map, or null if there is none. */
     public @Nullable MapEntry get(String key) {
         return map.get(key);
     }
 
-    /** The map entries whose keys have this prefix, sorted by key. */
+    /** Returns the map entries whose keys have this prefix, sorted by key. */
     public List<MapEntry> list(String prefix) {
         return map.tailMap(prefix, true).values().stream().takeWhile(entry -> entry.key().startsWith(prefix)).toList();
     }
 
-    /** The last 200 ownership changes, oldest first. */
+    /** Returns the last 200 ownership changes, oldest first. */
     public List<Succession> history() {
         return List.copyOf(history);
     }
 
-    /** The group time of the latest command, in nanoseconds. */
+    /** Returns the group time of the latest command, in nanoseconds. */
     public long nanos() {
         return nanos;
     }
 
-    /** The format version that the group has adopted. */
+    /** Returns the format version that the group has adopted. */
     public int version() {
         return version;
     }
 
-    /** The highest format version that each member has announced, by member id. */
+    /** Returns the highest format version that each member has announced, by member id. */
     public Map<String, Integer> announced() {
         return Map.copyOf(reads);
     }
 
-    /** The highest format version that all the given members have announced, but at least the adopted one. */
+    /** Returns the highest format version that all the given members have announced, but at least the adopted one. */
     public int readBy(Collection<String> members) {
         return Math.max(version,
                 members.stream().mapToInt(member -> reads.getOrDefault(member, CommandCodec.OLDEST)).min()
@@ -126,7 +126,10 @@ public final class GroupState {
                         nanos));
     }
 
-    /** The revision of the last write to the map, if that is ahead of the log's index; otherwise any lower number. */
+    /**
+     * Returns the revision of the last write to the map, if that is ahead of the log's index; otherwise any lower
+     * number.
+     */
     public long revision() {
         return revision;
     }

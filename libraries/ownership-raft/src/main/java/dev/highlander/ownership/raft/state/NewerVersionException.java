@@ -1,8 +1,8 @@
 package dev.highlander.ownership.raft.state;
 
 /**
- * A command or snapshot has a format version that this release does not support. The data is not corrupt. The node must
- * stop, so that its state does not diverge, and be upgraded.
+ * Thrown when a command or snapshot has a format version that this release does not support. The data is not corrupt.
+ * The node must stop, so that its state does not diverge, and be upgraded.
  */
 public final class NewerVersionException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;

@@ -84,23 +84,23 @@ public final class NodeTls {
         }
     }
 
-    /** The TLS configuration for Ratis: mTLS with TLS 1.3. */
+    /** Returns the TLS configuration for Ratis: mTLS with TLS 1.3. */
     public GrpcTlsConfig channels() {
         return GrpcTlsConfig.newBuilder().setMutualTls(true).setKeyManager(keys()).setTrustManager(trust)
                 .setSslProvider(SslProvider.JDK).setProtocols("TLSv1.3").build();
     }
 
-    /** A customizer that makes the gRPC server log failed handshakes. */
+    /** Returns a customizer that makes the gRPC server log failed handshakes. */
     public GrpcServices.Customizer server() {
         return new ServerHandshakes(channels(), this);
     }
 
-    /** This node's current certificate. */
+    /** Returns this node's current certificate. */
     public X509Certificate certificate() {
         return material().certificate();
     }
 
-    /** The contents of the TLS files, at most a second old. */
+    /** Returns the contents of the TLS files, at most a second old. */
     TlsMaterial material() {
         return files.material();
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * @param key {@code tls.key}: this node's unencrypted private key
  */
 public record TlsFiles(Path ca, Path certificate, Path key) {
-    /** The files {@code ca.crt}, {@code tls.crt} and {@code tls.key} in a directory. */
+    /** Returns the files {@code ca.crt}, {@code tls.crt} and {@code tls.key} in a directory. */
     public static TlsFiles in(Path folder) {
         return new TlsFiles(folder.resolve("ca.crt"), folder.resolve("tls.crt"), folder.resolve("tls.key"));
     }

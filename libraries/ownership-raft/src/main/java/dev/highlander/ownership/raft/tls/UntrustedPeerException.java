@@ -4,7 +4,7 @@ import java.io.Serial;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 
-/** A peer's certificate failed validation. The exception carries the certificate's subject for logging. */
+/** Thrown when a peer's certificate fails validation. The exception carries the certificate's subject for logging. */
 final class UntrustedPeerException extends CertificateException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -7,7 +7,10 @@ import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.TimeSource;
 import java.util.Optional;
 
-/** Opens {@code redis://} and its variants for TLS, sentinels and clusters. */
+/**
+ * Opens a Redis lease store when {@code Highlander.connect} gets a {@code redis://} URL, or its variant for TLS,
+ * Sentinel or Cluster.
+ */
 public final class RedisProvider implements LeaseStoreProvider {
     /** The prefix is the store's own, as in the Spring Boot starter, so the two can share leases. */
     @Override

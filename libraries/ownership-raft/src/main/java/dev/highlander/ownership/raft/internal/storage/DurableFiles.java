@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.util.FileUtils;
 
-/** Writes that survive a power cut. Ratis' AtomicFileOutputStream is no substitute: after a failed write it installs the partial file. */
+/**
+ * Writes files so that they survive a power failure. Ratis' {@code AtomicFileOutputStream} is not used, because it
+ * installs the partial file after a failed write.
+ */
 public final class DurableFiles {
     static final String UNFINISHED = ".begun";
 

@@ -8,7 +8,9 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/** The last applied membership entry, which outlives the compaction of the log. */
+/**
+ * Stores a Raft group's last applied membership entry in a separate file, so that the entry survives log compaction.
+ */
 public final class MembershipFile {
     private MembershipFile() {}
 

@@ -19,8 +19,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads Ratis' segment files: a header, then records of a varint length, an entry, and the CRC-32C of both. Ratis' own reader cannot tell a torn
- * append from damage: it rejects one that zeros follow, and silently drops everything behind a damaged length.
+ * Reads Ratis' segment files: a header, then records of a varint length, an entry, and the CRC-32C of both. Ratis' own
+ * reader cannot tell a torn append from damage: it rejects one that zeros follow, and silently drops everything behind
+ * a damaged length.
  */
 final class SegmentReader {
     private static final Pattern NAME = Pattern

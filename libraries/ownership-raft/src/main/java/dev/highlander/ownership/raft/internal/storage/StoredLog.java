@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's files while Ratis does not have them open. Their <i>readable part</i> is the newest intact snapshot and the unbroken run of entries
- * after it. Anything else is either harmless, such as a torn append, or {@link #damage}. The caller holds the {@link LogLock}.
+ * A group's files while Ratis does not have them open. Their <i>readable part</i> is the newest intact snapshot and the
+ * unbroken run of entries after it. Anything else is either harmless, such as a torn append, or {@link #damage}. The
+ * caller holds the {@link LogLock}.
  */
 public final class StoredLog {
     static final String SEGMENTS = "current";

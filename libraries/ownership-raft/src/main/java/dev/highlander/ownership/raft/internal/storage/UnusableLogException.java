@@ -2,7 +2,9 @@ package dev.highlander.ownership.raft.internal.storage;
 
 import java.io.IOException;
 
-/** A log is damaged or belongs to another process. Unlike a failed write, this needs an operator. */
+/**
+ * Thrown when a Raft log is damaged, or is in use by another process. Unlike a failed write, this needs an operator.
+ */
 public final class UnusableLogException extends IOException {
     private static final long serialVersionUID = 1;
 
