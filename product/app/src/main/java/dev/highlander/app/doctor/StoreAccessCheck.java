@@ -34,7 +34,7 @@ record StoreAccessCheck(LeaseStore store, HighlanderConfig config) implements Ch
             return List.of(write(LeaseName.of(SingletonController.lease(config.tenant()) + ":doctor")));
         } catch (LeaseStoreException e) {
             String error = String.valueOf(e.getMessage());
-            return List.of(Finding.fail(error, StoreCheck.remedy(config, error)));
+            return List.of(Finding.fail(error, StoreCheck.remedy(config, e)));
         }
     }
 

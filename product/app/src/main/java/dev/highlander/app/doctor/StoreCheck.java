@@ -7,6 +7,7 @@ import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.resources.config.HighlanderConfig;
+import java.sql.SQLException;
 import java.util.List;
 
 /** Checks that the store responds, and reports the leader. */
@@ -20,17 +21,17 @@ record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
                     + (holder == null ? "nobody leads" : holder.name() + " leads with epoch " + lease.epoch())));
         } catch (LeaseStoreException e) {
             String error = String.valueOf(e.getMessage());
-            return List.of(Finding.fail(error, remedy(config, error)));
+            return List.of(Finding.fail(error, remedy(config, e)));
         }
     }
 
     /** What to do about an error of the configured store. */
-    static String remedy(HighlanderConfig config, String error) {
+    static String remedy(HighlanderConfig config, LeaseStoreException error) {
         return switch (config.storageType()) {
-            case REDIS -> RedisRemedies.of(OwnershipStores.redisSettings(config), error);
+            case REDIS -> RedisRemedies.of(OwnershipStores.redisSettings(config), String.valueOf(error.getMessage()));
             case DATABASE -> config.databaseUrl().orElseThrow().mysql()
                     ? "check host, database, credentials and grants of databaseURL; see docs/libraries/ownership-mysql.md"
-                    : error.contains("permission denied")
+                    : isPermissionDenied(error)
                             ? "grant the role CREATE on its schema, or SELECT, INSERT, UPDATE and DELETE on leader_locks and leader_epochs; see docs/libraries/ownership-postgres.md"
                             : "check host, database, credentials and sslmode in databaseURL, and that it names the primary";
             case RAFT ->
@@ -39,5 +40,15 @@ record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
                 "let the controller get, list, watch, create and update leases in namespace " + config.namespace();
             case MEMORY -> "";
         };
+    }
+
+    /** Looks for PostgreSQL's SQLSTATE {@code insufficient_privilege}, because the server translates its messages. */
+    private static boolean isPermissionDenied(Throwable error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SQLException sql && "42501".equals(sql.getSQLState())) {
+                return true;
+            }
+        }
+        return false;
     }
 }
