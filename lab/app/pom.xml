@@ -13,7 +13,7 @@
 
   <artifactId>highlander-lab-app</artifactId>
   <name>Highlander :: lab/app</name>
-  <description>The bench commands. With its dependencies, this is everything that ./highlander runs.</description>
+  <description>The commands bench and demo, which ./highlander builds at their first use.</description>
 
   <properties>
     <test.threads>2</test.threads>
@@ -46,7 +46,7 @@
 
   <build>
     <plugins>
-      <!-- Everything that the launcher runs, in one folder. -->
+      <!-- What the launcher runs for these commands, in one folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

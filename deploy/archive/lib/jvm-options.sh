@@ -62,10 +62,9 @@ lock_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn32m -Xmx${HIG
 # Whether a lock can do without a jar. The JVM indexes every jar of its class path at each start.
 lock_omits() {
   case $1 in
-    highlander-controlplane-* | highlander-cluster-app-* | highlander-lab-app-* | highlander-bench-* | highlander-testkit-* | \
-      highlander-operator-* | highlander-ownership-simulator-* | docker-java-* | jna-* | jetty-* | jmh-* | jopt-* | commons-* | \
+    highlander-controlplane-* | highlander-cluster-app-* | docker-java-* | jna-* | jetty-* | commons-* | \
       prometheus-* | guava-* | protobuf-* | cel-* | common-* | compiler-* | runtime-* | v1alpha1-* | antlr4-* | re2j-* | threeten-* | \
-      dnsjava-* | checker-qual-* | jib-* | google-http-* | httpclient-* | httpcore-* | opencensus-* | grpc-*) ;;
+      dnsjava-* | checker-qual-* | jib-* | google-http-* | httpclient* | httpcore* | opencensus-* | grpc-*) ;;
     *) return 1 ;;
   esac
 }
@@ -78,7 +77,7 @@ client_omits() {
   case $1 in
     bc*-jdk* | ratis-* | lettuce-* | netty-* | reactor-* | postgresql-* | mariadb-* | docker-java-* | jna-* | dnsjava-* | guava-* | \
       protobuf-* | cel-* | common-* | compiler-* | runtime-* | v1alpha1-* | antlr4-* | checker-qual-* | jib-* | google-http-* | \
-      httpclient-* | httpcore-* | opencensus-* | prometheus-metrics-exposition-formats-*) ;;
+      httpclient* | httpcore* | opencensus-* | prometheus-metrics-exposition-formats-*) ;;
     *) return 1 ;;
   esac
 }

@@ -2,6 +2,7 @@ package dev.highlander.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.testsupport.ProcessResult;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -67,13 +69,15 @@ class ScriptsTest {
 
     @Test
     void theStartupCacheGetsNoMachineCode() throws Exception {
-        Path built = home.resolve("lab/app/target/highlander");
+        Path built = home.resolve("target/launcher/cluster");
         Files.createDirectories(built.resolve("lib"));
+        Files.createDirectories(built.resolve("cacheable"));
         Files.createFile(built.resolve("built"));
         program(built.resolve("highlander-gate"), "echo \"$@\"; exit 1");
         program(jdk.resolve("bin/java"), "echo \"$@\"; exit 1");
 
-        String start = run("./highlander bench", 1);
+        String start = run("./highlander up", 1);
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(built.resolve("untrained")));
 
         assertThat(List.of(start, Files.readString(built.resolve("training.log")),
                 Files.readString(built.resolve("training-client.log")),
@@ -82,12 +86,38 @@ class ScriptsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"up,cluster", "--help,cluster", "logs demo,cluster", "-n demo runs,cluster", "demo guard,lab",
+        "help bench,lab", "--kubeconfig a bench api,lab"})
+    void onlyBenchmarksAndDemosBuildTheLab(String arguments, String part) throws Exception {
+        program(home.resolve("bin/mvn"), "echo \"[ERROR] $*\"; exit 1");
+
+        assertThat(run("./highlander " + arguments, 1)).contains(" -pl " + part + "/app");
+    }
+
+    @Test
+    void buildingTheLabLeavesTheFilesOfUpAlone() throws Exception {
+        program(jdk.resolve("bin/java"), "echo \"$@\"");
+        program(home.resolve("bin/mvn"), """
+                for folder in cluster/app/target/highlander lab/app/target/highlander; do
+                  mkdir -p $folder/lib && touch $folder/untrained && echo "$*" >$folder/lib/app.jar
+                done""");
+        String jarOfUp = "target/launcher/cluster/lib/app.jar";
+        assertThat(run("./highlander up", 0)).contains("building Highlander", jarOfUp);
+        program(home.resolve("lab/bench/src/main/changed"), "");
+
+        assertThat(run("./highlander demo", 0)).contains("building the benchmarks", "target/launcher/lab/lib/app.jar");
+
+        assertThat(home.resolve(jarOfUp)).content(UTF_8).contains("-pl cluster/app");
+        assertThat(run("./highlander up", 0)).doesNotContain("building");
+    }
+
+    @ParameterizedTest
     @CsvSource({"./highlander,client", "./highlander --help,client", "./highlander logs -f job,client",
         "./highlander up,highlander",
         "./highlander --config a.yaml,highlander", "./highlander workloads --context=a,highlander",
         "HIGHLANDER_JAVA_OPTS=-XX:+UseG1GC ./highlander workloads,highlander"})
     void eachCommandStartsWithItsCache(String command, String cache) throws Exception {
-        Path built = home.resolve("lab/app/target/highlander");
+        Path built = home.resolve("target/launcher/cluster");
         Files.createDirectories(built.resolve("lib"));
         for (String file : List.of("built", "highlander.aot", "client.aot")) {
             Files.createFile(built.resolve(file));

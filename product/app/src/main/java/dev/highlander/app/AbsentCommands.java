@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Hidden placeholders for commands that an installation may lack. Each says where to get its command. */
+/** Placeholders for commands that an installation may lack. Each says where to get its command. */
 final class AbsentCommands {
     private static final String CLUSTER = "the embedded cluster, which this installation does not include; "
             + "use the release archive, the Debian package, or an image that was made without --product";
@@ -17,6 +17,10 @@ final class AbsentCommands {
                     .map(name -> Map.entry(name, CLUSTER)),
             Stream.of(Map.entry("bench", LAB), Map.entry("demo", LAB)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    /** The launcher of a checkout builds these commands when they are called, so its help lists them. */
+    private static final Map<String, String> BUILT_ON_FIRST_USE = Map.of(
+            "bench", "Runs a benchmark. Its first use builds it.",
+            "demo", "Injects a fault into one system, and checks the recovery. Its first use builds it.");
 
     private AbsentCommands() {}
 
@@ -32,7 +36,11 @@ final class AbsentCommands {
             throw new UserError(explanation);
         };
         CommandSpec command = CommandSpec.wrapWithoutInspection(refusal).name(name);
-        command.usageMessage().hidden(true).description(explanation);
+        if (Boolean.getBoolean("highlander.checkout") && BUILT_ON_FIRST_USE.containsKey(name)) {
+            command.usageMessage().description(BUILT_ON_FIRST_USE.get(name));
+        } else {
+            command.usageMessage().hidden(true).description(explanation);
+        }
         command.parser().unmatchedArgumentsAllowed(true);
         return command;
     }
