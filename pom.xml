@@ -93,6 +93,7 @@
     <google-http-client.version>2.2.0</google-http-client.version>
     <helm.version>0.0.19</helm.version>
     <hikari.version>7.1.0</hikari.version>
+    <httpclient5.version>5.6.5</httpclient5.version>
     <jackson.version>2.23.0</jackson.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
     <japicmp.version>0.27.0</japicmp.version>
@@ -404,8 +405,14 @@
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
-        <artifactId>docker-java-transport-zerodep</artifactId>
+        <artifactId>docker-java-transport-httpclient5</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <!-- The version that docker-java names brings an httpcore5 with CVE-2026-54399 and CVE-2026-54428. -->
+      <dependency>
+        <groupId>org.apache.httpcomponents.client5</groupId>
+        <artifactId>httpclient5</artifactId>
+        <version>${httpclient5.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>

@@ -54,7 +54,7 @@
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
     </dependency>
     <!-- The Docker runtime packs images with it; "test" here would take it away from there. Tests copy files to and from pods with it. -->
     <dependency>

@@ -32,7 +32,7 @@
     </dependency>
     <dependency>
       <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
+      <artifactId>docker-java-transport-httpclient5</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
