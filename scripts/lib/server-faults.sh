@@ -61,6 +61,18 @@ stop_database() {
   await "all servers are back" is_whole one
 }
 
+# The server cannot report that it has stopped, so the others have to notice its silence.
+stop_without_database() { # SERVER
+  say "fault: $1 is stopped while the database is down"
+  postgres pg_ctl stop --silent --mode immediate
+  sleep 20
+  shell "$1" 'systemctl stop highlander-up'
+  start_database
+  await_failover "$1"
+  shell "$1" 'systemctl start highlander-up'
+  await "$1 is back" is_whole "$1"
+}
+
 inject_faults() {
   local server
   for server in "${servers[@]}"; do restart_up "$server"; done
@@ -70,6 +82,7 @@ inject_faults() {
   done
   undisturbed stop_database
   lose_power "$(holder)"
+  stop_without_database "$(holder)"
   await_next_run
 }
 

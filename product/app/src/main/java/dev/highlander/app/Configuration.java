@@ -5,8 +5,9 @@ import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.document.Problem;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -47,11 +48,15 @@ public final class Configuration {
 
     /** This host's name, in lower case and without its domain. */
     public static String hostName() {
+        // getLocalHost() fails if the name does not resolve, as on many new virtual machines.
+        Path ofKernel = Path.of("/proc/sys/kernel/hostname");
         try {
-            String name = InetAddress.getLocalHost().getHostName();
+            String name = Files.isReadable(ofKernel)
+                    ? Files.readString(ofKernel).strip()
+                    : InetAddress.getLocalHost().getHostName();
             int dot = name.indexOf('.');
             return (dot < 0 ? name : name.substring(0, dot)).toLowerCase(Locale.ROOT);
-        } catch (UnknownHostException e) {
+        } catch (IOException e) {
             return "localhost";
         }
     }

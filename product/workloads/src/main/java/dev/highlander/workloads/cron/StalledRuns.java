@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
@@ -30,12 +31,18 @@ final class StalledRuns {
         for (Pod pod : state.pods()) {
             if (isOnLostNode(pod, state.now())) {
                 return Reason.NodeLost.fault(describe(state, pod) + " is on node " + pod.getSpec().getNodeName()
-                        + ", which does not respond, so it may still be running; if the node is off, run `kubectl delete"
-                        + " pod " + pod.getMetadata().getName() + " -n " + pod.getMetadata().getNamespace()
-                        + " --force`");
+                        + ", which does not respond, so it may still be running; " + remedy(pod));
             }
         }
         return null;
+    }
+
+    private static String remedy(Pod lost) {
+        if (HostProgram.isIn(lost.getSpec())) {
+            return "if that server is off for good, run `highlander servers remove " + lost.getSpec().getNodeName() + "`";
+        }
+        return "if the node is off, run `kubectl delete pod " + lost.getMetadata().getName() + " -n "
+                + lost.getMetadata().getNamespace() + " --force`";
     }
 
     /** The message stays the same while the run lasts, so that it causes no further writes of the status. */

@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.time.Duration;
 import java.util.List;
@@ -72,6 +73,18 @@ class StalledRunsTest {
         assertThat(fault(model)).isEmpty();
         model.passMinutes(1);
         assertThat(fault(model)).map(Fault::reason).contains("NodeLost");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"image: app | kubectl delete pod", "user: backup | highlander servers remove node-3"})
+    void theRemedyForALostNodeSuitsTheProgram(String field, String remedy) {
+        CronModel model = new CronModel("schedule: '1 12 * * *', " + field);
+        model.passMinutes(1);
+        Pod pod = model.start(model.jobs.getFirst());
+        pod.setSpec(model.state().podTemplate().edit().withNodeName("node-3").build());
+        pod.getMetadata().setDeletionTimestamp(model.now.minusSeconds(120).toString());
+
+        assertThat(fault(model).orElseThrow().message()).contains(remedy);
     }
 
     private static CronModel running(String fields) {
