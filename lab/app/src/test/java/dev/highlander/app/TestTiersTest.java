@@ -32,6 +32,14 @@ class TestTiersTest {
     TestTiersTest() throws IOException {}
 
     @Test
+    void theFeaturesPageNamesOnlyTestsThatExist() throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/features.md"));
+
+        assertThat(Pattern.compile("\\w+Test\\b").matcher(page).results().map(name -> "/" + name.group() + ".java"))
+                .isNotEmpty().allMatch(name -> files.stream().anyMatch(file -> file.endsWith(name)));
+    }
+
+    @Test
     void everyTestClassIsInATier() throws IOException {
         List<String> sources = new ArrayList<>();
         for (String file : files) {
