@@ -39,7 +39,8 @@ final class StalledRuns {
 
     private static String remedy(Pod lost) {
         if (HostProgram.isIn(lost.getSpec())) {
-            return "if that server is off for good, run `highlander servers remove " + lost.getSpec().getNodeName() + "`";
+            return "if that server is off for good, run `highlander servers remove " + lost.getSpec().getNodeName()
+                    + "`";
         }
         return "if the node is off, run `kubectl delete pod " + lost.getMetadata().getName() + " -n "
                 + lost.getMetadata().getNamespace() + " --force`";

@@ -76,7 +76,8 @@ class StalledRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"image: app | kubectl delete pod", "user: backup | highlander servers remove node-3"})
+    @CsvSource(delimiter = '|', value = {"image: app | kubectl delete pod",
+        "user: backup | highlander servers remove node-3"})
     void theRemedyForALostNodeSuitsTheProgram(String field, String remedy) {
         CronModel model = new CronModel("schedule: '1 12 * * *', " + field);
         model.passMinutes(1);
