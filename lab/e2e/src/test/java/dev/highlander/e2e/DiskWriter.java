@@ -76,7 +76,7 @@ final class DiskWriter {
     String setManifest(int replicas, boolean labelled) {
         return statefulSet(labelled ? ", highlander.plexobject.io/guard: 'true'" : "", "")
                 + """
-                        replicas: %d
+                        replicas: %s
                         volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}}]
                         """
                         .formatted(replicas).indent(2);

@@ -153,7 +153,7 @@ class ShardsTest {
                 kind: Deployment
                 metadata: {name: %1$s}
                 spec:
-                  replicas: %2$d
+                  replicas: %2$s
                   selector: {matchLabels: {app: %1$s}}
                   template:
                     metadata: {labels: {app: %1$s}}

@@ -161,7 +161,7 @@ final class Twins implements AutoCloseable {
                 apiVersion: apps/v1
                 kind: StatefulSet
                 metadata: {name: %1$s}
-                spec: {replicas: %2$d, serviceName: none, podManagementPolicy: Parallel, selector: {matchLabels: {app: %1$s}}, template: %3$s}
+                spec: {replicas: %2$s, serviceName: none, podManagementPolicy: Parallel, selector: {matchLabels: {app: %1$s}}, template: %3$s}
                 """
                 .formatted(twin.name(), twin.isGuarded() ? 1 + standbys : 1, template(twin));
     }

@@ -126,8 +126,8 @@ final class VersionedRegistry implements AutoCloseable {
                 .getBytes(StandardCharsets.UTF_8);
         return """
                 {"schemaVersion": 2, "mediaType": "%s",
-                 "config": {"mediaType": "application/vnd.oci.image.config.v1+json", "digest": "%s", "size": %d},
-                 "layers": [{"mediaType": "application/vnd.oci.image.layer.v1.tar", "digest": "%s", "size": %d}]}"""
+                 "config": {"mediaType": "application/vnd.oci.image.config.v1+json", "digest": "%s", "size": %s},
+                 "layers": [{"mediaType": "application/vnd.oci.image.layer.v1.tar", "digest": "%s", "size": %s}]}"""
                 .formatted(MANIFEST, store(config), config.length, store(layer), layer.length)
                 .getBytes(StandardCharsets.UTF_8);
     }

@@ -126,7 +126,7 @@ class WholePodTest {
     }
 
     private String container(String name, int user, String script, String more) {
-        return ("{name: %1$s, image: 'busybox:1.36', securityContext: {runAsUser: %2$d}, volumeMounts: [%3$s],"
+        return ("{name: %1$s, image: 'busybox:1.36', securityContext: {runAsUser: %2$s}, volumeMounts: [%3$s],"
                 + " command: [sh, -c, 'umask 0; echo $0 $HIGHLANDER_EPOCH >>/witness/starts; %4$s', %1$s], %5$s}")
                 .formatted(name, user, witness.mount(), script, more);
     }

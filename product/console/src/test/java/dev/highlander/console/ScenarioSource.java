@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -44,7 +45,7 @@ final class ScenarioSource extends SampleSource {
     /** Adds {@code fleet/worker-0001} and so on, in no order, each with a pod. The last has failed. */
     void addWorkers(int count) {
         List<WorkloadStatusView> workers = new ArrayList<>(IntStream.rangeClosed(1, count)
-                .mapToObj(i -> new WorkloadStatusView(Kind.PROCESS, "fleet", "worker-%04d".formatted(i), i < count,
+                .mapToObj(i -> new WorkloadStatusView(Kind.PROCESS, "fleet", String.format(Locale.ROOT, "worker-%04d", i), i < count,
                         i < count, i < count ? "Running" : "Failed", i == 77 ? 99 : 0,
                         Optional.of(now.minusSeconds(i)), "", "config.yaml", Map.of()))
                 .toList());

@@ -123,7 +123,7 @@ class RightsTest {
             // The test cluster has no StatefulSet controller.
             var set = person.apps().statefulSets().inNamespace("default").withName("keys");
             set.subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
-                    "{\"status\":{\"observedGeneration\":%d,\"replicas\":3,\"updatedReplicas\":3}}"
+                    "{\"status\":{\"observedGeneration\":%s,\"replicas\":3,\"updatedReplicas\":3}}"
                             .formatted(set.require().getMetadata().getGeneration()));
             assertThat(workers).noneMatch(worker -> worker.tenure().owned().isEmpty());
             assertThat(person.resource(config).require().statusOrUnknown().conditions())

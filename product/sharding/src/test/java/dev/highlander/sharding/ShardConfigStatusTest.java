@@ -278,7 +278,7 @@ class ShardConfigStatusTest {
     private void awaitReady(ShardConfig config) {
         StatefulSet set = set(config);
         client.resource(set).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
-                "{\"status\":{\"observedGeneration\":%d,\"replicas\":1,\"updatedReplicas\":1}}"
+                "{\"status\":{\"observedGeneration\":%s,\"replicas\":1,\"updatedReplicas\":1}}"
                         .formatted(set.getMetadata().getGeneration()));
         awaitCondition(config, "Ready", "Balanced");
         assertThat(instance(config).orElseThrow().getSpec().hashRanges().stream().mapToLong(HashRange::size).sum())

@@ -185,7 +185,7 @@ final class BacklogModel {
     }
 
     private String write() {
-        String spec = "image: 'app:%d', schedule: '%s', suspend: %s".formatted(version, schedule, suspended);
+        String spec = "image: 'app:%s', schedule: '%s', suspend: %s".formatted(version, schedule, suspended);
         cluster.apply(WorkloadKind.CRON_JOB, "c",
                 spec + ", args: [c], timeZone: UTC, catchUpPolicy: All, restartPolicy: Never, "
                         + (delayedRetry ? "backoffLimit: 1, retryDelay: 1s" : "backoffLimit: 0"));

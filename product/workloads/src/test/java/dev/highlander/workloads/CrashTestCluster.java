@@ -128,7 +128,7 @@ final class CrashTestCluster implements Handler, AutoCloseable {
         processes.remove(pod.getMetadata().getUid());
         setStatus(pod, exitCode == 0 ? "Succeeded" : "Failed",
                 """
-                        "terminated": {"exitCode": %d, "startedAt": "2026-01-01T00:00:00Z", "finishedAt": "2026-01-01T00:01:00Z"}"""
+                        "terminated": {"exitCode": %s, "startedAt": "2026-01-01T00:00:00Z", "finishedAt": "2026-01-01T00:01:00Z"}"""
                         .formatted(exitCode));
     }
 

@@ -135,7 +135,7 @@ final class FakeKubelet {
     private void end(Pod pod, int code, String phase, String conditions) {
         running.remove(pod.getMetadata().getUid());
         log.add("exit " + code + " " + pod.getMetadata().getName());
-        report(pod, phase, "'terminated':{'exitCode':%d,'startedAt':'%s','finishedAt':'%s'}".formatted(code,
+        report(pod, phase, "'terminated':{'exitCode':%s,'startedAt':'%s','finishedAt':'%s'}".formatted(code,
                 clock.instant().minusSeconds(60), clock.instant()), conditions);
     }
 

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,7 +31,7 @@ class PrePullTest {
             cluster.until("it runs", () -> running(cluster).size() == 1);
             List<String> before = running(cluster);
 
-            cluster.apply(kind, "app", SPEC.formatted(1, true) + more);
+            cluster.apply(kind, "app", String.format(Locale.ROOT, SPEC, 1, true) + more);
             awaitImages(cluster, "app:1");
             DaemonSet first = cluster.all(DaemonSet.class).getFirst();
             assertThat(first.getSpec().getTemplate().getSpec().getNodeName()).isNull();
@@ -40,7 +41,7 @@ class PrePullTest {
             assertThat(cluster.all(DaemonSet.class)).containsExactly(first);
 
             cluster.stopLeader();
-            cluster.apply(kind, "app", SPEC.formatted(1, false) + more);
+            cluster.apply(kind, "app", String.format(Locale.ROOT, SPEC, 1, false) + more);
             cluster.lead();
             cluster.until("it is gone", () -> cluster.all(DaemonSet.class).isEmpty());
             assertThat(running(cluster)).isEqualTo(before);
@@ -50,10 +51,10 @@ class PrePullTest {
     @Test
     void thePrePullFollowsTheImageAndIsDeletedWithTheWorkload() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
-            cluster.apply(WorkloadKind.PROCESS, "app", SPEC.formatted(1, true));
+            cluster.apply(WorkloadKind.PROCESS, "app", String.format(Locale.ROOT, SPEC, 1, true));
             cluster.lead();
             awaitImages(cluster, "app:1");
-            cluster.apply(WorkloadKind.PROCESS, "app", SPEC.formatted(2, true));
+            cluster.apply(WorkloadKind.PROCESS, "app", String.format(Locale.ROOT, SPEC, 2, true));
             awaitImages(cluster, "app:2");
             cluster.delete(WorkloadKind.PROCESS, "app");
             cluster.until("it is gone", () -> cluster.all(DaemonSet.class).isEmpty());
@@ -72,7 +73,7 @@ class PrePullTest {
             cluster.client.resourceQuotas().inNamespace("default").withName("none").subresource("status").patch(
                     PatchContext.of(PatchType.JSON_MERGE),
                     "{\"status\": {\"hard\": {\"count/daemonsets.apps\": \"0\"}, \"used\": {\"count/daemonsets.apps\": \"0\"}}}");
-            cluster.apply(WorkloadKind.PROCESS, "app", SPEC.formatted(1, true));
+            cluster.apply(WorkloadKind.PROCESS, "app", String.format(Locale.ROOT, SPEC, 1, true));
             cluster.lead();
             cluster.until("it runs and warns", () -> running(cluster).size() == 1
                     && cluster.status("app").guard().warnings().toString().contains("not pulled in advance"));

@@ -30,10 +30,10 @@ public final class PgBouncer implements AutoCloseable {
         // Round robin, so that one client's transactions meet different sessions.
         Path settings = Files.writeString(folder.resolve("pgbouncer.ini"), """
                 [databases]
-                * = host=127.0.0.1 port=%d user=postgres
+                * = host=127.0.0.1 port=%s user=postgres
                 [pgbouncer]
                 listen_addr = 127.0.0.1
-                listen_port = %d
+                listen_port = %s
                 unix_socket_dir =
                 auth_type = any
                 pool_mode = transaction

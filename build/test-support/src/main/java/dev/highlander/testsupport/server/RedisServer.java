@@ -101,10 +101,10 @@ public final class RedisServer implements AutoCloseable {
         try {
             Path config = folder.resolve("sentinel-" + port + ".conf");
             Files.writeString(config, """
-                    port %d
+                    port %s
                     bind 127.0.0.1
                     dir %s
-                    sentinel monitor main 127.0.0.1 %d 1
+                    sentinel monitor main 127.0.0.1 %s 1
                     sentinel down-after-milliseconds main 500
                     sentinel failover-timeout main 3000
                     """.formatted(port, folder, primaryPort) + String.join("\n", lines) + "\n");

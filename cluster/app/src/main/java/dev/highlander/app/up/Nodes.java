@@ -14,6 +14,7 @@ import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -108,7 +109,7 @@ sealed interface Nodes extends AutoCloseable {
 
         @Override
         public String toString() {
-            return "%,d simulated, which run no containers".formatted(count);
+            return String.format(Locale.ROOT, "%,d simulated, which run no containers", count);
         }
     }
 }

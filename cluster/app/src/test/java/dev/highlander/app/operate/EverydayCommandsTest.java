@@ -244,7 +244,7 @@ class EverydayCommandsTest {
                             - name: controller
                               image: busybox
                               command: [sleep, '7104']
-                              ports: [{name: console, containerPort: %d}]
+                              ports: [{name: console, containerPort: %s}]
                               volumeMounts: [{name: console, mountPath: /etc/console}]
                               env:
                                 - {name: HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE, value: /etc/console/operate}

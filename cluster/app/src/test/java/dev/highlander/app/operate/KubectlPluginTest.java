@@ -50,7 +50,7 @@ class KubectlPluginTest {
                                 metadata: {name: tester, labels: {highlander.plexobject.io/controls: default}}
                                 spec:
                                   terminationGracePeriodSeconds: 1
-                                  containers: [{name: controller, image: busybox, command: [sleep, '7107'], ports: [{name: console, containerPort: %d}]}]
+                                  containers: [{name: controller, image: busybox, command: [sleep, '7107'], ports: [{name: console, containerPort: %s}]}]
                                 """
                                 .formatted(world.console().getPort()),
                         Pod.class));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -11,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Sleeper {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    private final String seconds = "86400." + ProcessHandle.current().pid() + "%04d".formatted(COUNT.incrementAndGet());
+    private final String seconds = "86400." + ProcessHandle.current().pid() + String.format(Locale.ROOT, "%04d", COUNT.incrementAndGet());
 
     private String before = "";
 

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
@@ -34,7 +35,7 @@ class ChunkingConformanceTest {
         this.cluster = cluster;
         client = cluster.client();
         for (int i = 0; i < COUNT; i++) {
-            client.resource(new PodTemplateBuilder().withNewMetadata().withName("template-%04d".formatted(i))
+            client.resource(new PodTemplateBuilder().withNewMetadata().withName(String.format(Locale.ROOT, "template-%04d", i))
                     .withNamespace("default").endMetadata().withNewTemplate().withNewSpec().addNewContainer()
                     .withName("main").withImage("i:1").endContainer().endSpec().endTemplate().build())
                     .createOr(_ -> null);

@@ -128,7 +128,7 @@ class ResyncTest {
     private void pod(String name, int cpu) {
         create("""
                 {apiVersion: v1, kind: Pod, metadata: {name: %s}, spec: {tolerations: [{operator: Exists}],
-                  containers: [{name: main, image: none, resources: {requests: {cpu: %d}}}]}}""".formatted(name, cpu));
+                  containers: [{name: main, image: none, resources: {requests: {cpu: %s}}}]}}""".formatted(name, cpu));
     }
 
     private void create(String yaml) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -87,7 +88,7 @@ public final class HistoryCheck {
     }
 
     private String told(Reign reign) {
-        return "node %s (life %d, epoch %d, %.3f to %.3f ms)".formatted(reign.node(), reign.life(), reign.epoch(),
+        return String.format(Locale.ROOT, "node %s (life %d, epoch %d, %.3f to %.3f ms)", reign.node(), reign.life(), reign.epoch(),
                 (reign.from() - began) / 1e6, (reign.until() - began) / 1e6);
     }
 

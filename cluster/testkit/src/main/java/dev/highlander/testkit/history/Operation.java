@@ -1,5 +1,7 @@
 package dev.highlander.testkit.history;
 
+import java.util.Locale;
+
 /**
  * One client request and its outcome. Times are nanoseconds on the machine's monotonic clock.
  *
@@ -44,7 +46,7 @@ public record Operation(int client, String node, String key, Action action, long
             case Outcome.Failed _ -> "failed";
             case Outcome.Unknown _ -> "outcome unknown";
         };
-        return "%s by client %d at node %s from %.3f to %.3f ms: %s".formatted(asked, client, node,
+        return String.format(Locale.ROOT, "%s by client %d at node %s from %.3f to %.3f ms: %s", asked, client, node,
                 (invoked - since) / 1e6, (completed - since) / 1e6, answer);
     }
 }

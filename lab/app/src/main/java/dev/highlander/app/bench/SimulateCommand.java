@@ -128,12 +128,12 @@ final class SimulateCommand implements Callable<Integer> {
         results.values().forEach(
                 result -> result.failures().forEach(failure -> out.println(failure.report() + "\n")));
         row(out, "", results.keySet().stream().map(StoreKind::label));
-        row(out, "schedules", results, result -> "%,d".formatted(result.seeds()));
-        row(out, "schedules/s", results, result -> "%,.0f".formatted(result.rate()));
-        row(out, "violating", results, result -> "%,d".formatted(result.failed()));
-        row(out, "virtual hours", results, result -> "%,.0f".formatted(result.virtualSeconds() / 3600));
-        row(out, "wall clock", results, result -> "%.1f s".formatted(result.elapsed().toNanos() / 1e9));
-        row(out, "faults injected", results, result -> "%,d".formatted(result.tally().faults()));
+        row(out, "schedules", results, result -> String.format(Locale.ROOT, "%,d", result.seeds()));
+        row(out, "schedules/s", results, result -> String.format(Locale.ROOT, "%,.0f", result.rate()));
+        row(out, "violating", results, result -> String.format(Locale.ROOT, "%,d", result.failed()));
+        row(out, "virtual hours", results, result -> String.format(Locale.ROOT, "%,.0f", result.virtualSeconds() / 3600));
+        row(out, "wall clock", results, result -> String.format(Locale.ROOT, "%.1f s", result.elapsed().toNanos() / 1e9));
+        row(out, "faults injected", results, result -> String.format(Locale.ROOT, "%,d", result.tally().faults()));
         printOccurrences(results, out, Occurrence::isFault);
         out.println("what happened");
         printOccurrences(results, out, occurrence -> !occurrence.isFault());
@@ -146,7 +146,7 @@ final class SimulateCommand implements Callable<Integer> {
                 .filter(occurrence -> results.values().stream()
                         .anyMatch(result -> result.tally().of(occurrence) > 0))
                 .forEach(occurrence -> row(out, "  " + occurrence.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                        results, result -> "%,d".formatted(result.tally().of(occurrence))));
+                        results, result -> String.format(Locale.ROOT, "%,d", result.tally().of(occurrence))));
     }
 
     private static void row(PrintWriter out, String name, Map<StoreKind, CampaignResult> results,

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
@@ -105,7 +106,7 @@ public final class Comparison {
             throws LoadException, InterruptedException {
         Duration warmUp = round == 1 ? options.warmUp() : options.warmUp().dividedBy(LATER_WARM_UP_PART);
         Measured measured = named(side, () -> work.round(warmUp));
-        progress.accept("%s: %s, round %d of %d: %,.0f/s, p99 %.1f ms".formatted(phase.title(), side.name(), round,
+        progress.accept(String.format(Locale.ROOT, "%s: %s, round %d of %d: %,.0f/s, p99 %.1f ms", phase.title(), side.name(), round,
                 options.rounds(), measured.rate(), measured.latencies().percentile(0.99) / 1e6));
         return measured;
     }

@@ -100,16 +100,16 @@ final class DeletionScenario {
             Target.Reply owner = doomed.demand(BodySink.NOTHING, "POST", doomed.collection("configmaps"),
                     ObjectTemplate.CONFIG_MAP.before(), ascii("a-owner-" + i), ObjectTemplate.CONFIG_MAP.after());
             references.add("""
-                    ,"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"a-owner-%d","uid":"%s"}]"""
+                    ,"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"a-owner-%s","uid":"%s"}]"""
                     .formatted(i, JSON.readTree(owner.start()).at("/metadata/uid").asText()));
         }
         new ObjectSet(doomed, ObjectTemplate.CONFIG_MAP, "settings-").grow(objects / 2 - OWNERS);
         ObjectSet.createVaried(doomed, "secrets", objects * 3 / 8, i -> """
-                {"apiVersion":"v1","kind":"Secret","metadata":{"name":"secret-%d","labels":{"team":"t%d"}%s},
+                {"apiVersion":"v1","kind":"Secret","metadata":{"name":"secret-%s","labels":{"team":"t%s"}%s},
                 "stringData":{"key":"%s"}}""".formatted(i, i % 7, i % 2 == 0 ? references.get(i / 2 % OWNERS) : "",
                 ObjectTemplate.PADDING.substring(i % ObjectTemplate.PADDING.length())));
         ObjectSet.createVaried(doomed, "pods", objects / 8, i -> """
-                {"apiVersion":"v1","kind":"Pod","metadata":{"name":"pod-%d","labels":{"app":"a%d"}%s},"spec":{
+                {"apiVersion":"v1","kind":"Pod","metadata":{"name":"pod-%s","labels":{"app":"a%s"}%s},"spec":{
                 "containers":[{"name":"main","image":"bench","command":["sleep","1000000"],
                 "volumeMounts":[{"name":"data","mountPath":"/data"}]}],"volumes":[{"name":"data",%s}]}}""".formatted(i,
                 i % 50, i % 2 == 0 ? references.get(i / 2 % OWNERS) : "",

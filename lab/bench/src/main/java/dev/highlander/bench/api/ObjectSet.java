@@ -73,7 +73,7 @@ final class ObjectSet implements AutoCloseable {
             Measured measured = loop.run(TIMEOUT, requests);
             if (measured.latencies().count() < requests) {
                 throw new LoadException(
-                        "only %d of %d objects \"%s…\" after %d s".formatted(measured.latencies().count(),
+                        "only %s of %s objects \"%s…\" after %s s".formatted(measured.latencies().count(),
                                 requests, prefix, TIMEOUT.toSeconds()),
                         null);
             }

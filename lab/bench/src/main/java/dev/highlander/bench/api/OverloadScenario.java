@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -61,8 +62,8 @@ final class OverloadScenario {
     List<Row> run() throws LoadException, InterruptedException {
         progress.accept("creating " + OBJECTS + " ConfigMaps");
         ObjectSet.createVaried(target, "configmaps", OBJECTS, i -> """
-                {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"item-%d",
-                "labels":{"app":"bench","tier":"t%d","group":"g%d"}},"data":{"key":"value"}}""".formatted(i, i % 3,
+                {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"item-%s",
+                "labels":{"app":"bench","tier":"t%s","group":"g%s"}},"data":{"key":"value"}}""".formatted(i, i % 3,
                 i / 5));
         Script list = new Scripts.Read(
                 target.collection("configmaps") + "?labelSelector=app%3Dbench,tier!%3Dnone,group%3Dg7");
@@ -80,7 +81,7 @@ final class OverloadScenario {
             progress.accept("opening " + CONNECTIONS + " connections");
             try (OpenLoop loop = OpenLoop.connect(target.endpoint(), CONNECTIONS, target.time())) {
                 List<Row> rows = overload(loop, list, peak(list));
-                rows.add(Row.of("leases-lost", "losses of %d Leases with a TTL of %d s".formatted(LEASES,
+                rows.add(Row.of("leases-lost", "losses of %s Leases with a TTL of %s s".formatted(LEASES,
                         LEASE_TTL.toSeconds()), holder.lost.get(), "").atMost(0));
                 return rows;
             }
@@ -94,7 +95,7 @@ final class OverloadScenario {
             try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), Collections.nCopies(clients, script),
                     target.time())) {
                 double rate = loop.run(PEAK_ROUND, Integer.MAX_VALUE).rate();
-                progress.accept("%d clients: %,.0f/s".formatted(clients, rate));
+                progress.accept(String.format(Locale.ROOT, "%d clients: %,.0f/s", clients, rate));
                 peak = Math.max(peak, rate);
             }
         }
@@ -104,7 +105,7 @@ final class OverloadScenario {
     private List<Row> overload(OpenLoop loop, Script script, double peak) throws InterruptedException {
         double rate = MULTIPLE * peak;
         int requests = (int) Math.ceil(rate * duration.toSeconds());
-        progress.accept("offering %,.0f/s for %d s".formatted(rate, duration.toSeconds()));
+        progress.accept(String.format(Locale.ROOT, "offering %,.0f/s for %d s", rate, duration.toSeconds()));
         long before = server.residentBytes().orElse(0);
         LongAccumulator most = new LongAccumulator(Math::max, before);
         OpenLoop.Result result;
@@ -117,9 +118,9 @@ final class OverloadScenario {
         double offered = (requests - result.count(Outcome.UNSENT)) / (double) duration.toSeconds();
         double goodput = result.count(Outcome.SERVED) / (result.elapsed().toNanos() / 1e9);
         List<Row> rows = new ArrayList<>(List.of(Row.of("peak", "peak rate, closed loop", peak, "/s"),
-                Row.of("offered", "sent in %d s, open loop".formatted(duration.toSeconds()), offered, "/s"),
+                Row.of("offered", "sent in %s s, open loop".formatted(duration.toSeconds()), offered, "/s"),
                 Row.of("offered-ratio", "multiple of the peak", offered / peak, "").atLeast(MULTIPLE),
-                Row.of("goodput", "goodput: served within %d s".formatted(TIMEOUT.toSeconds()), goodput, "/s"),
+                Row.of("goodput", "goodput: served within %s s".formatted(TIMEOUT.toSeconds()), goodput, "/s"),
                 Row.of("goodput-ratio", "goodput over the peak", goodput / peak, "").atLeast(0.8),
                 Row.of("served-p50", "median of those served", millis(result, Outcome.SERVED, 0.5), "ms"),
                 Row.of("served-p99", "p99 of those served", millis(result, Outcome.SERVED, 0.99), "ms"),

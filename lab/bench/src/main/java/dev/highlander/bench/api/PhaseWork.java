@@ -103,7 +103,7 @@ sealed interface PhaseWork extends AutoCloseable {
             Occurrences items = new Occurrences("\"name\":\"list-", count -> {});
             target.demand(items, "GET", population.collection());
             if (items.count() != options.listed()) {
-                throw new LoadException("a list of %d objects shows %d".formatted(options.listed(), items.count()),
+                throw new LoadException("a list of %s objects shows %s".formatted(options.listed(), items.count()),
                         null);
             }
             return new Looping(population,

@@ -39,23 +39,23 @@ public final class ReportTable {
     private void phase(Report report, PhaseResult result) {
         figures(result.phase().title(), report.subject().name(), result.subject());
         figures("", report.peer().name(), result.peer());
-        Function<ToDoubleFunction<Figures>, String> ratio = figure -> "%.2f".formatted(result.ratio(figure));
+        Function<ToDoubleFunction<Figures>, String> ratio = figure -> String.format(Locale.ROOT, "%.2f", result.ratio(figure));
         row("", "ratio", "", ratio.apply(Figures::rate), ratio.apply(Figures::p50), ratio.apply(Figures::p90),
                 ratio.apply(Figures::p99), ratio.apply(Figures::max), ratio.apply(Figures::processorMicros),
                 verdicts(report.yardstick().aims(result)));
     }
 
     private void figures(String title, String server, Figures figures) {
-        row(title, server, "%,d".formatted(figures.count()),
-                figures.rate() < 100 ? "%,.1f".formatted(figures.rate()) : "%,.0f".formatted(figures.rate()),
-                "%.2f".formatted(figures.p50()), "%.2f".formatted(figures.p90()), "%.2f".formatted(figures.p99()),
-                "%.1f".formatted(figures.max()), "%,.0f".formatted(figures.processorMicros()), "");
+        row(title, server, String.format(Locale.ROOT, "%,d", figures.count()),
+                figures.rate() < 100 ? String.format(Locale.ROOT, "%,.1f", figures.rate()) : String.format(Locale.ROOT, "%,.0f", figures.rate()),
+                String.format(Locale.ROOT, "%.2f", figures.p50()), String.format(Locale.ROOT, "%.2f", figures.p90()), String.format(Locale.ROOT, "%.2f", figures.p99()),
+                String.format(Locale.ROOT, "%.1f", figures.max()), String.format(Locale.ROOT, "%,.0f", figures.processorMicros()), "");
     }
 
     private static String verdicts(List<Aim> aims) {
         StringBuilder verdicts = new StringBuilder();
         for (Aim aim : aims) {
-            verdicts.append(verdicts.isEmpty() ? "  " : ", ").append("%s %s %.2f %s".formatted(aim.what(),
+            verdicts.append(verdicts.isEmpty() ? "  " : ", ").append(String.format(Locale.ROOT, "%s %s %.2f %s", aim.what(),
                     aim.atLeast() ? "≥" : "≤", aim.bound(), aim.reached() ? "reached" : "MISSED"));
         }
         return verdicts.toString();
@@ -66,18 +66,18 @@ public final class ReportTable {
             return;
         }
         text.line("%-6s ready after %s; resident %s when ready, %s after the run".formatted(facts.name(),
-                facts.startUp().map(time -> "%.2f s".formatted(time.toNanos() / 1e9)).orElse("?"),
+                facts.startUp().map(time -> String.format(Locale.ROOT, "%.2f s", time.toNanos() / 1e9)).orElse("?"),
                 mebibytes(facts.residentBefore().stream().boxed().findFirst()),
                 mebibytes(facts.residentAfter().stream().boxed().findFirst())));
         for (Aim aim : facts.aims()) {
-            text.line("       %s %.2f%s: aim %.1f%s, %s".formatted(aim.what(), aim.found(), aim.unit(), aim.bound(),
+            text.line(String.format(Locale.ROOT, "       %s %.2f%s: aim %.1f%s, %s", aim.what(), aim.found(), aim.unit(), aim.bound(),
                     aim.unit(),
                     aim.reached() ? "reached" : "MISSED"));
         }
     }
 
     private static String mebibytes(Optional<Long> bytes) {
-        return bytes.map(b -> "%.0f MiB".formatted(b / MEBI)).orElse("?");
+        return bytes.map(b -> String.format(Locale.ROOT, "%.0f MiB", b / MEBI)).orElse("?");
     }
 
     private void row(String... cells) {

@@ -61,7 +61,7 @@ public record Target(Endpoint endpoint, String namespace, TimeSource time, Suppl
     public Reply demand(BodySink sink, String method, String path, byte[]... body) throws LoadException {
         Reply reply = ask(sink, method, path, body);
         if (reply.status() >= 300) {
-            throw new LoadException("%s %s: expected success, found %d: %s".formatted(method, path, reply.status(),
+            throw new LoadException("%s %s: expected success, found %s: %s".formatted(method, path, reply.status(),
                     reply.start().substring(0, Math.min(300, reply.start().length()))), null);
         }
         return reply;

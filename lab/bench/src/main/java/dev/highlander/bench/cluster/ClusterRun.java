@@ -97,7 +97,7 @@ public final class ClusterRun {
                 deploy(server);
             }
             server.residentBytes().ifPresent(bytes -> rows.add(Row.of("resident",
-                    "resident memory with %,d pods".formatted(options.total()), bytes / MEBI, "MiB")));
+                    String.format(Locale.ROOT, "resident memory with %,d pods", options.total()), bytes / MEBI, "MiB")));
             bind(server, created);
         }
         progress.accept("starting again with " + (options.total() + options.pods()) + " pods");
@@ -151,7 +151,7 @@ public final class ClusterRun {
         Duration[] took = pods(server, "bound", options.pods());
         Duration cpu = server.processorTime().orElse(Duration.ZERO).minus(before);
         double rate = options.pods() / seconds(took[0]);
-        rows.add(Row.of("bound", "%,d more, created and bound".formatted(options.pods()), rate, "/s").atLeast(1000));
+        rows.add(Row.of("bound", String.format(Locale.ROOT, "%,d more, created and bound", options.pods()), rate, "/s").atLeast(1000));
         rows.add(Row.of("bound-ratio", "the same, compared with pods that are only created", rate / created, ""));
         rows.add(Row.of("running", "pods created, bound and running", options.pods() / seconds(took[1]), "/s"));
         rows.add(Row.of("pod-cpu", "processor time that the cluster took for each of them",
@@ -184,11 +184,11 @@ public final class ClusterRun {
                         "\"readyReplicas\":" + options.replicas(), time)) {
             long begin = time.nanos();
             target.demand(BodySink.NOTHING, "POST", deployments, ascii("""
-                    {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":%d,\
+                    {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":%s,\
                     "selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},"spec":{\
                     "automountServiceAccountToken":false,"containers":[{"name":"main","image":"bench",\
                     "resources":{"requests":{"cpu":"10m","memory":"16Mi"}}}]}}}}""".formatted(options.replicas())));
-            String replicas = "a Deployment's %,d replicas ".formatted(options.replicas());
+            String replicas = String.format(Locale.ROOT, "a Deployment's %,d replicas ", options.replicas());
             rows.add(Row.of("deployment-created", replicas + "created",
                     (created.await(options.replicas(), TIMEOUT) - begin) / 1e9, "s").atMost(1));
             rows.add(Row.of("deployment-ready", replicas + "ready, as its status says",
@@ -201,7 +201,7 @@ public final class ClusterRun {
         int first = options.total() - options.replicas();
         if (first > 0) {
             progress.accept("binding the first " + first + " pods");
-            rows.add(Row.of("bound-first", "the first %,d pods after the start, created and bound".formatted(first),
+            rows.add(Row.of("bound-first", String.format(Locale.ROOT, "the first %,d pods after the start, created and bound", first),
                     first / seconds(pods(server, "first", first)[0]), "/s"));
         }
     }

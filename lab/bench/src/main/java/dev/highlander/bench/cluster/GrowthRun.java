@@ -156,7 +156,7 @@ public final class GrowthRun {
                         manifest.json().getBytes(StandardCharsets.UTF_8));
                 int status = connection.exchange(BodySink.NOTHING);
                 if (status != 201) {
-                    throw new LoadException("POST %s: expected 201, found %d: %s".formatted(manifest.collection(),
+                    throw new LoadException("POST %s: expected 201, found %s: %s".formatted(manifest.collection(),
                             status, connection.excerpt()), null);
                 }
             }

@@ -93,7 +93,7 @@ final class NamespaceMix {
 
     private void workload(String kind, String app, int replicas, String fields, String pod) {
         add("apps/v1", kind, app, """
-                "spec":{%s"replicas":%d,"selector":{"matchLabels":{"app":"%s"}},"template":%s}"""
+                "spec":{%s"replicas":%s,"selector":{"matchLabels":{"app":"%s"}},"template":%s}"""
                 .formatted(fields, replicas, app, pod));
     }
 
@@ -117,7 +117,7 @@ final class NamespaceMix {
         return """
                 {"metadata":{"labels":{"app":"%s","tenant":"%s"}},"spec":{%s"volumes":[%s],"containers":[{"name":"main",\
                 "image":"bench/%s:1","env":[{"name":"TENANT","value":"%s"}],"ports":[{"name":"main","containerPort":8080}],\
-                "volumeMounts":[%s],"resources":{"requests":{"cpu":"%dm","memory":"%dMi"}}}]}}"""
+                "volumeMounts":[%s],"resources":{"requests":{"cpu":"%sm","memory":"%sMi"}}}]}}"""
                 .formatted(app, namespace, rules, String.join(",", volumes), app, namespace, String.join(",", mounts),
                         milliCpu, 2 * milliCpu);
     }

@@ -29,7 +29,7 @@ final class Waits {
                 return;
             }
             if (target.time().since(begin).compareTo(TIMEOUT) > 0) {
-                throw new LoadException("%d of %d nodes are registered, %d of them not ready, after %d s".formatted(
+                throw new LoadException("%s of %s nodes are registered, %s of them not ready, after %s s".formatted(
                         nodes.count(), count, unready.count(), TIMEOUT.toSeconds()), null);
             }
             pause(target.time(), POLL);
@@ -46,7 +46,7 @@ final class Waits {
                 return;
             }
             if (target.time().since(begin).compareTo(TIMEOUT) > 0) {
-                throw new LoadException("%s still has %d objects after %d s".formatted(collection, objects.count(),
+                throw new LoadException("%s still has %s objects after %s s".formatted(collection, objects.count(),
                         TIMEOUT.toSeconds()), null);
             }
             pause(target.time(), POLL);

@@ -93,7 +93,7 @@ record CronChecker(List<Note> notes, List<Unreported> unreported) {
             }
         }
         return new Verdict("cron",
-                "%d scheduled times; retried: %d interrupted, %d completed on a node that could not report it"
+                "%s scheduled times; retried: %s interrupted, %s completed on a node that could not report it"
                         .formatted(times(after, until).count(), interrupted, repeated),
                 violations);
     }

@@ -86,7 +86,7 @@ public final class FailoverRun {
         try (ClusterView cluster = new ClusterView(testbed.kubeconfig(), witness::now, measured.ready);
                 Controller controller = new Controller(testbed.kubeconfig(), config, cluster.namespace(),
                         folder.resolve("controller.log"))) {
-            measured.notes.add("%s (API %s), %d nodes, %d cores, lease %d s".formatted(testbed.name(),
+            measured.notes.add("%s (API %s), %s nodes, %s cores, lease %s s".formatted(testbed.name(),
                     cluster.client().getKubernetesVersion().getGitVersion(), options.nodes(),
                     Runtime.getRuntime().availableProcessors(), options.lease().toSeconds()));
             witness.await("the nodes",
@@ -221,6 +221,6 @@ public final class FailoverRun {
 
     private void tell(String line) {
         Duration passed = time.since(began);
-        progress.accept("[%2d:%02d] %s".formatted(passed.toMinutes(), passed.toSecondsPart(), line));
+        progress.accept(String.format(Locale.ROOT, "[%2d:%02d] %s", passed.toMinutes(), passed.toSecondsPart(), line));
     }
 }

@@ -38,7 +38,7 @@ record GateFootprints(Footprint gate, Footprint watchdog, Footprint bashGate) {
             ProcessHandle bashGate = ProcessHandle.of(bash.pid()).orElseThrow();
             witness.await("the Bash gate to wait", () -> says(status, " waiting "));
             // The gate's id, the epoch, the deadline in hundredths of a second, and the order.
-            Files.writeString(grant, "%s 1 %d run\n".formatted(Files.readString(status).split(" ", -1)[0],
+            Files.writeString(grant, "%s 1 %s run\n".formatted(Files.readString(status).split(" ", -1)[0],
                     witness.now().plusMinutes(2).toMillis() / 10));
             witness.await("the Bash gate to run its program", () -> says(status, " running "));
             List<Footprint> all = Footprint.of(List.of(gate, watchdog, bashGate), witness, LENGTH);

@@ -73,8 +73,8 @@ final class GuardedWorkloads {
                 kind: Workload%s
                 metadata: {name: %s, labels: {highlander.plexobject.io/tenant: %s}}
                 spec:
-                  guard: {standbys: %d, leaseDuration: %ds}
-                  gracePeriod: %ds
+                  guard: {standbys: %s, leaseDuration: %ss}
+                  gracePeriod: %ss
                   env: {VERSION: '0'}
                   template: %s
                   %s

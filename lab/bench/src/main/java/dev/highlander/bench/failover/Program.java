@@ -66,7 +66,7 @@ public enum Program {
     /** The fields of a hostile program's container that set it apart, in YAML. */
     String container(String name, Duration lease) {
         boolean changesUser = this == NO_CAP_KILL || this == COMBINED || this == REDIS;
-        return "command: [%s%s, /witness/%s, %s, %s, %s, '%d'], resources: {requests: {cpu: 10m}%s}%s".formatted(
+        return "command: [%s%s, /witness/%s, %s, %s, %s, '%s'], resources: {requests: {cpu: 10m}%s}%s".formatted(
                 changesUser ? SETPRIV + ", --reuid=999, --regid=999, --clear-groups, " : "", BASH,
                 Witness.HOSTILE_SCRIPT,
                 name, id(), stopSignal(), stopTime(lease).toSeconds(),

@@ -155,7 +155,7 @@ final class SoakRecord {
         }
         return List.of(overlap(instances), wholePods(containers), cron().verdict(cronAfter, cronUntil),
                 statuses.verdict(), growth.verdict(),
-                new Verdict("recovery", "from %d faults, within %d s of their end".formatted(recoveries.size(),
+                new Verdict("recovery", "from %s faults, within %s s of their end".formatted(recoveries.size(),
                         recoveries.stream().max(Comparator.naturalOrder()).orElse(Duration.ZERO).toSeconds()),
                         List.copyOf(failures)));
     }

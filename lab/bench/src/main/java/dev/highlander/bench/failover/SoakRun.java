@@ -81,7 +81,7 @@ public final class SoakRun {
     /** Writes the timeline as it is now, and returns the verdict. Thread-safe. */
     public String report() {
         String verdict = record.verdicts().stream().map(Verdict::text).collect(Collectors.joining())
-                + "soak %s: --minutes %d --seed %d\n".formatted(passed() ? "passed" : "FAILED",
+                + "soak %s: --minutes %s --seed %s\n".formatted(passed() ? "passed" : "FAILED",
                         options.length.toMinutes(), options.seed);
         try {
             Files.writeString(options.timeline, verdict + "\nTimes are UTC.\n" + record.timeline());

@@ -68,7 +68,7 @@ enum SoakWorkload {
     /** Its custom resource, or for the chart its template. */
     String manifest(Witness witness, String image, String updates) {
         String script = this == CRON
-                ? "%s, %s, '%d'".formatted(Witness.CRON_SCRIPT, id(), CronChecker.RUN.toSeconds())
+                ? "%s, %s, '%s'".formatted(Witness.CRON_SCRIPT, id(), CronChecker.RUN.toSeconds())
                 : Witness.SCRIPT + ", " + id();
         String main = "command: [bash, /witness/%s, '%s'], resources: {requests: {cpu: 20m}}".formatted(script,
                 revision(updates));
@@ -80,7 +80,7 @@ enum SoakWorkload {
                     apiVersion: apps/v1
                     kind: %4$s
                     metadata: {name: %1$s}
-                    spec: {replicas: %2$d, selector: {matchLabels: {witness: %1$s}}, template: %3$s}
+                    spec: {replicas: %2$s, selector: {matchLabels: {witness: %1$s}}, template: %3$s}
                     """.formatted(id(), pods(), template,
                     this == STATEFUL ? "StatefulSet" : "Deployment");
         }
@@ -88,7 +88,7 @@ enum SoakWorkload {
                 apiVersion: highlander.plexobject.io/v1
                 kind: %s
                 metadata: {name: %s}
-                spec: {guard: {standbys: %d}, %s, template: %s}
+                spec: {guard: {standbys: %s}, %s, template: %s}
                 """.formatted(kind, id(), standbys, fields, template);
     }
 }

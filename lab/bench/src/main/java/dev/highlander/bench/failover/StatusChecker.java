@@ -69,7 +69,7 @@ final class StatusChecker {
     }
 
     Verdict verdict() {
-        return new Verdict("status", "%d readings; wrong for %d s at most, of %d s allowed".formatted(comparisons,
+        return new Verdict("status", "%s readings; wrong for %s s at most, of %s s allowed".formatted(comparisons,
                 longest.toSeconds(), limit.toSeconds()), List.copyOf(violations));
     }
 

@@ -5,6 +5,7 @@ import dev.highlander.bench.api.Machine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ public final class TextReport {
     private final StringBuilder text = new StringBuilder();
 
     public TextReport(Machine machine) {
-        line("%d processors%s, %.0f GiB, %s, %s, load %.1f before the run".formatted(machine.processors(),
+        line(String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, %s, load %.1f before the run", machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.load()));
     }
@@ -27,14 +28,14 @@ public final class TextReport {
 
     /** Adds the last line, with the result and the time that the run took. */
     public void footer(String result, Duration elapsed) {
-        line("%s in %d min %d s.".formatted(result, elapsed.toMinutes(), elapsed.toSecondsPart()));
+        line("%s in %s min %s s.".formatted(result, elapsed.toMinutes(), elapsed.toSecondsPart()));
     }
 
     /** Ends the report of a fault suite with its first violations and its verdict. */
     public void faultFooter(List<String> violations, boolean clean, boolean complete, Duration elapsed) {
         violations.stream().limit(MAX_VIOLATIONS).forEach(this::line);
         if (violations.size() > MAX_VIOLATIONS) {
-            line("… and %,d more violations".formatted(violations.size() - MAX_VIOLATIONS));
+            line(String.format(Locale.ROOT, "… and %,d more violations", violations.size() - MAX_VIOLATIONS));
         }
         String held = complete ? "Every guarantee held" : "Every guarantee held, with some faults not run,";
         footer(clean ? held : "A guarantee was VIOLATED", elapsed);
@@ -56,7 +57,7 @@ public final class TextReport {
 
     /** Whether a figure has stayed below its bound, to append to a row. */
     public static String verdict(Aim aim) {
-        return "  %s < %.0f%s %s".formatted(aim.what(), aim.bound(), aim.unit(), aim.reached() ? "reached" : "MISSED");
+        return String.format(Locale.ROOT, "  %s < %.0f%s %s", aim.what(), aim.bound(), aim.unit(), aim.reached() ? "reached" : "MISSED");
     }
 
     public static String whole(Optional<Double> value) {

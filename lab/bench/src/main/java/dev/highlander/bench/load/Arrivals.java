@@ -64,7 +64,7 @@ public final class Arrivals implements AutoCloseable {
             while (count < wanted) {
                 IOException failed = failure.get();
                 if (failed != null || left <= 0) {
-                    throw new LoadException("%d of %d watch events arrived within %d s%s".formatted(count, wanted,
+                    throw new LoadException("%s of %s watch events arrived within %s s%s".formatted(count, wanted,
                             timeout.toSeconds(), failed == null ? "" : ": " + failed.getMessage()), failed);
                 }
                 left = news.awaitNanos(left);

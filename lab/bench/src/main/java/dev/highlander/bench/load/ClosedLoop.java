@@ -143,7 +143,7 @@ public final class ClosedLoop implements AutoCloseable {
                 int status = connection.exchange(BodySink.NOTHING);
                 latencies.record(time.nanos() - before);
                 if (status != expected) {
-                    throw new LoadException("%s: expected %d, found %d: %s".formatted(request.line(), expected, status,
+                    throw new LoadException("%s: expected %s, found %s: %s".formatted(request.line(), expected, status,
                             connection.excerpt()), null);
                 }
                 script.answered(connection.start(), connection.startLength());

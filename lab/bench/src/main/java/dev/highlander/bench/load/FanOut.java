@@ -120,7 +120,7 @@ public final class FanOut implements AutoCloseable {
             }
             if (time.since(began).compareTo(TIMEOUT) > 0) {
                 throw new LoadException(
-                        "%d of %d %s after %d s".formatted(watchers - missing.getCount(), watchers, what,
+                        "%s of %s %s after %s s".formatted(watchers - missing.getCount(), watchers, what,
                                 TIMEOUT.toSeconds()),
                         null);
             }
@@ -146,7 +146,7 @@ public final class FanOut implements AutoCloseable {
                 long before = time.nanos();
                 int status = writer.exchange(BodySink.NOTHING);
                 if (status != script.expected()) {
-                    throw new LoadException("%s: expected %d, found %d: %s".formatted(writer.request().line(),
+                    throw new LoadException("%s: expected %s, found %s: %s".formatted(writer.request().line(),
                             script.expected(), status, writer.excerpt()), null);
                 }
                 script.answered(writer.start(), writer.startLength());

@@ -93,9 +93,9 @@ public final class OperatorsRun {
                 kind: ShardConfig
                 metadata: {name: rounds, namespace: default}
                 spec:
-                  healthCheckInterval: %ds
+                  healthCheckInterval: %ss
                   workers: {managed: false}
-                  processor: {concurrency: %d}
+                  processor: {concurrency: %s}
                   sharded:
                   - {apiVersion: v1, kind: ConfigMap, labelSelector: {matchLabels: {%s: %s}}}
                 """.formatted(ReplicaProgram.LEASE.toSeconds(), ReplicaProgram.CONCURRENCY, Rounds.LABEL, Rounds.VALUE),

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -114,8 +115,7 @@ public final class RaftRun {
         try {
             Optional<Path> cache = StartUpCache.train(plain, time);
             if (cache.isPresent()) {
-                settings.add("start-up cache of nodes (JEP 514): %.0f MiB, mapped, of a node that had led and followed"
-                        .formatted(IdleRow.mebibytes(Files.size(cache.get()))));
+                settings.add(String.format(Locale.ROOT, "start-up cache of nodes (JEP 514): %.0f MiB, mapped, of a node that had led and followed", IdleRow.mebibytes(Files.size(cache.get()))));
                 return StartUpCache.use(plain, cache.get());
             }
             miss("start-up cache", "this JVM did not create one; the nodes run without it", false);
@@ -134,7 +134,7 @@ public final class RaftRun {
                 for (int i = 1; i <= options.runs(); i++) {
                     FailOverRun run = trial.run(restarted ? RESTARTED_BEFORE : null);
                     found.add(run);
-                    progress.accept("fail-over%s, run %d of %d: %.0f ms (%s)".formatted(
+                    progress.accept(String.format(Locale.ROOT, "fail-over%s, run %d of %d: %.0f ms (%s)", 
                             restarted ? " after a restart" : "", i, options.runs(), run.gap().toNanos() / 1e6,
                             parts(run)));
                 }
@@ -147,12 +147,12 @@ public final class RaftRun {
     }
 
     private static String parts(FailOverRun run) {
-        return "detection %s, election %s, readiness %s, %d %s".formatted(millis(run.detection()),
+        return "detection %s, election %s, readiness %s, %s %s".formatted(millis(run.detection()),
                 millis(run.election()), millis(run.readiness()), run.terms(), run.terms() == 1 ? "term" : "terms");
     }
 
     private static String millis(Optional<Duration> part) {
-        return part.map(found -> "%.0f".formatted(found.toNanos() / 1e6)).orElse("-");
+        return part.map(found -> String.format(Locale.ROOT, "%.0f", found.toNanos() / 1e6)).orElse("-");
     }
 
     private void transfers(RaftLaunch launch) throws ElectionException, IOException, InterruptedException {
@@ -164,11 +164,11 @@ public final class RaftRun {
             group.awaitLeader().load(IDLE_CLIENTS, options.writing(), options.valueBytes());
             TransferTrial trial = new TransferTrial(group, time);
             while (found.size() < options.transfers()) {
-                String which = "transfer, run %d of %d: ".formatted(found.size() + 1, options.transfers());
+                String which = "transfer, run %s of %s: ".formatted(found.size() + 1, options.transfers());
                 try {
                     Duration gap = trial.run();
                     found.add(gap);
-                    progress.accept(which + "%.1f ms".formatted(gap.toNanos() / 1e6));
+                    progress.accept(which + String.format(Locale.ROOT, "%.1f ms", gap.toNanos() / 1e6));
                 } catch (ElectionException e) {
                     failed++;
                     if (failed > MOST_FAILED) {
@@ -206,8 +206,8 @@ public final class RaftRun {
         Duration taken = ProcessStats.processorTime(node.child().pid()).minus(before);
         ProcessStats.Memory memory = ProcessStats.memory(node.child().pid());
         IdleRow row = new IdleRow(role, taken.toNanos() / nanos, memory.resident(), memory.peak(), memory.threads(),
-                "%d s of writes by %d".formatted(2 * options.writing().toSeconds(), IDLE_CLIENTS));
-        progress.accept("idle, %s: %.2f %% of a core, %.0f MiB, at most %.0f MiB, %d threads".formatted(role,
+                "%s s of writes by %s".formatted(2 * options.writing().toSeconds(), IDLE_CLIENTS));
+        progress.accept(String.format(Locale.ROOT, "idle, %s: %.2f %% of a core, %.0f MiB, at most %.0f MiB, %d threads", role,
                 row.processor() * 100, IdleRow.mebibytes(row.resident()), IdleRow.mebibytes(row.peak()),
                 row.threads()));
         return row;
@@ -262,13 +262,13 @@ public final class RaftRun {
     private void add(WriteRow row) {
         writes.add(row);
         progress.accept(
-                "writes, %s, %s, %s, %s, %d clients, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms".formatted(row.system(),
+                String.format(Locale.ROOT, "writes, %s, %s, %s, %s, %d clients, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms", row.system(),
                         row.storage(), row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.state(),
                         row.figures().perSecond(),
                         row.figures().p50() / 1e6, row.figures().p99() / 1e6));
         if (row.figures().failed() > 0) {
             progress.accept(
-                    "writes: %d failed, for example: %s".formatted(row.figures().failed(), row.figures().failure()));
+                    "writes: %s failed, for example: %s".formatted(row.figures().failed(), row.figures().failure()));
         }
     }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -40,7 +41,7 @@ final class DecisionTrial {
         String among = String.format(java.util.Locale.ROOT, " among %,d workers", workers);
         return List.of(
                 Row.of("look-up", "from an object to the name of its owner," + among, lookUp(), "ns").atMost(100),
-                Row.of("health", "judging the heartbeats of %,d workers".formatted(workers), health() / 1e6, "ms")
+                Row.of("health", String.format(Locale.ROOT, "judging the heartbeats of %,d workers", workers), health() / 1e6, "ms")
                         .atMost(100),
                 Row.of("decision", "deciding what moves when one joins," + among, decision() / 1e6, "ms").atMost(5000));
     }

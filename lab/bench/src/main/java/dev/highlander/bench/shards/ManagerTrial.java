@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -65,7 +66,7 @@ final class ManagerTrial {
                             .atLeast(2000),
                     Row.of("operation-cpu", "processor time for each, API server included", median(cpu), "µs"),
                     Row.of("manager-heap",
-                            "heap of the manager for %,d workers with %,d keys, which it does not hold".formatted(
+                            String.format(Locale.ROOT, "heap of the manager for %,d workers with %,d keys, which it does not hold", 
                                     workers, keys),
                             Math.max(0, heap), "MiB").atMost(512));
         }

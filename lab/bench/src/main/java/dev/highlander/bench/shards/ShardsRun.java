@@ -70,7 +70,7 @@ public final class ShardsRun {
             placements.add(row);
             if (algorithm == Algorithm.TIGHT_HASH) {
                 rows.add(Row.of("balance",
-                        "keys of the fullest of %d workers beside the mean, maxLoadFactor 1.05".formatted(PLACED),
+                        "keys of the fullest of %s workers beside the mean, maxLoadFactor 1.05".formatted(PLACED),
                         row.peakToMean(), "").atMost(1.1));
             }
         }

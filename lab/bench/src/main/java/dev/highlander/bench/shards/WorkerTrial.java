@@ -23,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -162,7 +163,7 @@ final class WorkerTrial {
                         longestMigration / 1e6, "ms").atMost(30_000),
                 Row.of("pause", "a planned move: how long nobody may begin with a key, median",
                         sorted[sorted.length / 2] / 1e6, "ms"),
-                Row.of("longest-pause", "the longest of %,d such pauses".formatted(sorted.length),
+                Row.of("longest-pause", String.format(Locale.ROOT, "the longest of %,d such pauses", sorted.length),
                         sorted[sorted.length - 1] / 1e6, "ms").atMost(50));
     }
 
@@ -196,8 +197,7 @@ final class WorkerTrial {
                         () -> one.done.get() + two.done.get() >= expected);
                 long over = Math.max(one.last.get(), two.last.get()) - lastSeen.get() - LEASE.toNanos();
                 return Row.of("crash",
-                        "a worker is gone: %,d keys processed elsewhere, beyond the %d s until it is known"
-                                .formatted(expected, LEASE.toSeconds()),
+                        String.format(Locale.ROOT, "a worker is gone: %,d keys processed elsewhere, beyond the %d s until it is known", expected, LEASE.toSeconds()),
                         over / 1e6, "ms").atMost(200);
             } finally {
                 three.worker.close();

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -114,7 +115,7 @@ public final class StoreRun {
     private void found(String name, String what, int clients, WriteLoad.Figures figures) {
         rows.add(new StoreRow(name, what, clients, figures));
         progress.accept(
-                "%s: %s with %d clients: %,.0f/s, p50 %.2f ms".formatted(name, what, clients, figures.perSecond(),
+                String.format(Locale.ROOT, "%s: %s with %d clients: %,.0f/s, p50 %.2f ms", name, what, clients, figures.perSecond(),
                         figures.p50() / 1e6));
     }
 

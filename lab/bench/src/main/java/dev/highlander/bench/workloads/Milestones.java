@@ -65,7 +65,7 @@ final class Milestones implements WorkloadListener {
     private void await(CountDownLatch all, String what) throws LoadException, InterruptedException {
         if (!all.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new LoadException(
-                    "%d of %d workloads are %s after %d s".formatted(workloads - all.getCount(), workloads,
+                    "%s of %s workloads are %s after %s s".formatted(workloads - all.getCount(), workloads,
                             what, TIMEOUT.toSeconds()),
                     null);
         }

@@ -86,7 +86,7 @@ public final class NodeLossRun {
     public ClusterReport run() throws LoadException, IOException, InterruptedException {
         progress.accept("starting " + workloads + " guarded processes on " + nodes + " simulated nodes");
         List<Workload> desired = VariedPods.workloads(workloads,
-                number -> "guard: {leaseDuration: %ds, standbys: %d}, ".formatted(LEASE.toSeconds(), standbys(number)));
+                number -> "guard: {leaseDuration: %ss, standbys: %s}, ".formatted(LEASE.toSeconds(), standbys(number)));
         try (SimulatedCluster cluster = SimulatedCluster.start("node-loss", nodes, flags, folder, time);
                 BenchController leader = new BenchController("leader", desired, cluster.kubeconfig(), time, clock);
                 KubernetesClient client = new KubernetesClientBuilder()
@@ -115,7 +115,7 @@ public final class NodeLossRun {
         int pods = workloads + IntStream.range(0, workloads).map(NodeLossRun::standbys).sum();
         Duration timeout = TIMEOUT.plus(START_OF_ONE.multipliedBy(workloads));
         if (!await(timeout, () -> agents.started() >= pods && running(agents) == workloads)) {
-            throw new LoadException("%d of %d workloads run after %d s".formatted(running(agents), workloads,
+            throw new LoadException("%s of %s workloads run after %s s".formatted(running(agents), workloads,
                     timeout.toSeconds()), null);
         }
         rows.add(Row.of("running", "all processes running, all standbys waiting", seconds(time.since(begin)), "s"));
@@ -147,7 +147,7 @@ public final class NodeLossRun {
         }
         pause(time, LEASE);
         rows.add(Row
-                .of("stall", "workloads that a stall of the API server for %d s stopped".formatted(STALL.toSeconds()),
+                .of("stall", "workloads that a stall of the API server for %s s stopped".formatted(STALL.toSeconds()),
                         recovery(agents, Set.of(), stalledAt).disturbed(), "")
                 .atMost(0));
     }
@@ -161,12 +161,12 @@ public final class NodeLossRun {
         lost.forEach(node -> client.nodes().withName(node).patch(PatchContext.of(PatchType.JSON_MERGE), SILENCE));
         await(TIMEOUT, () -> recovery(agents, lost, lostAt).complete());
         Recovery recovery = recovery(agents, lost, lostAt);
-        rows.add(Row.of("affected", "workloads that ran on the %d lost nodes".formatted(lost.size()),
+        rows.add(Row.of("affected", "workloads that ran on the %s lost nodes".formatted(lost.size()),
                 recovery.affected(), ""));
         rows.add(Row.of("overlaps", "workloads that ran twice", recovery.overlaps(), "").atMost(0));
         rows.add(Row.of("disturbed", "other workloads that stopped or moved", recovery.disturbed(), "").atMost(0));
         if (recovery.overlaps() > 0 || !recovery.complete()) {
-            throw new LoadException("%d workloads ran twice; %d of %d run again after %d s".formatted(
+            throw new LoadException("%s workloads ran twice; %s of %s run again after %s s".formatted(
                     recovery.overlaps(), recovery.recovered().size(), recovery.affected(), TIMEOUT.toSeconds()), null);
         }
         List<Duration> times = recovery.recovered();

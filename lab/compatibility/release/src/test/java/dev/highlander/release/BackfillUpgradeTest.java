@@ -35,7 +35,7 @@ class BackfillUpgradeTest {
                   cronJobs:
                     - name: daily
                       image: busybox
-                      schedule: '0 %1$d * * *'
+                      schedule: '0 %1$s * * *'
                       timeZone: UTC
                       script:
                         commands:

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -104,7 +105,7 @@ final class Workloads implements AutoCloseable {
 
     private Map<String, ObjectNode> specs(WorkloadKind kind, String origin) {
         Map<String, ObjectNode> specs = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> entry : Inventory.yaml(SPECS.formatted(health.getAddress().getPort()))
+        for (Map.Entry<String, JsonNode> entry : Inventory.yaml(String.format(Locale.ROOT, SPECS, health.getAddress().getPort()))
                 .path(kind.configList()).properties()) {
             String name = origin + "-" + entry.getKey();
             ObjectNode spec = ((ObjectNode) entry.getValue()).put("image", "busybox");

@@ -37,11 +37,11 @@ record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step>
 
     String describe() {
         return """
-                seed:       %d
+                seed:       %s
                 shape:      %s
                 tool:       %s, %s a controller
                 operations: %s
-                replay:     scripts/e2e generated --seeds %1$d --cut %s
+                replay:     scripts/e2e generated --seeds %1$s --cut %s
                 """.formatted(seed, shape, tool, hasController ? "with" : "without", steps, NodeCut.NODE);
     }
 }

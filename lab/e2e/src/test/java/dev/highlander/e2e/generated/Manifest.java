@@ -80,7 +80,7 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
                 apiVersion: v1
                 kind: Service
                 metadata: {name: %1$s, labels: {app: %2$s}}
-                spec: {%3$sselector: {app: %2$s}, ports: [{port: %4$d}]}
+                spec: {%3$sselector: {app: %2$s}, ports: [{port: %4$s}]}
                 ---
                 """.formatted(serviceName, name, fields, PORT);
     }
@@ -103,7 +103,7 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
         }
         String passive = shape().containers().stream().filter(container -> !container.active()).map(Container::name)
                 .collect(Collectors.joining(","));
-        return "%1$senabled: 'true', %1$sstandbys: '%2$d'".formatted(ANNOTATION, shape().standbys())
+        return "%1$senabled: 'true', %1$sstandbys: '%2$s'".formatted(ANNOTATION, shape().standbys())
                 + (passive.isEmpty() ? "" : ", " + ANNOTATION + "passive: '" + passive + "'");
     }
 
@@ -176,7 +176,7 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
             case HTTP_GET -> "httpGet: {port: " + PORT + "}";
             case TCP_SOCKET -> "tcpSocket: {port: " + PORT + "}";
         };
-        String fields = "%s, initialDelaySeconds: %d, periodSeconds: %d, timeoutSeconds: 10".formatted(handler,
+        String fields = "%s, initialDelaySeconds: %s, periodSeconds: %s, timeoutSeconds: 10".formatted(handler,
                 probe.delaySeconds(), periodSeconds(probe.handler()));
         return switch (probe.type()) {
             case STARTUP -> "startupProbe: {" + fields + ", failureThreshold: 15}";

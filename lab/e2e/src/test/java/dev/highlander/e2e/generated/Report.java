@@ -44,7 +44,7 @@ record Report(Case testCase, List<Outcome> outcomes, int writes, Verdict verdict
                     return lines(seed + " VIOLATION ", report.verdict.violations())
                             + lines(seed + " finding ", report.verdict.findings());
                 }).collect(Collectors.joining())
-                + "cases: %d, failed: %d, findings: %d%n".formatted(reports.size(),
+                + "cases: %s, failed: %s, findings: %s%n".formatted(reports.size(),
                         reports.stream().filter(Report::failed).count(),
                         reports.stream().mapToInt(report -> report.verdict.findings().size()).sum());
     }

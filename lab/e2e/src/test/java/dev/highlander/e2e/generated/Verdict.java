@@ -17,7 +17,7 @@ record Verdict(List<String> violations, List<String> findings) {
         Verdict verdict = new Verdict(new ArrayList<>(), new ArrayList<>());
         verdict.checkOverlaps(outcomes, heartbeats);
         if (!lostWrites.isEmpty()) {
-            verdict.violations.add("lost writes: %d that were acknowledged, from number %d to %d"
+            verdict.violations.add("lost writes: %s that were acknowledged, from number %s to %s"
                     .formatted(lostWrites.size(), lostWrites.getFirst(), lostWrites.getLast()));
         }
         for (int i = 0; i < outcomes.size(); i++) {

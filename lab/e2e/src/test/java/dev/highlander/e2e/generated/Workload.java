@@ -38,7 +38,7 @@ final class Workload implements AutoCloseable {
         records = Records.create(testbed.newDirectory("generated-"));
         // The folder's random digits keep a replay from meeting the Lease of an earlier run.
         String folder = records.folder().toString();
-        String name = "%s-%d-%s".formatted(isTwin ? "twin" : "seed", testCase.seed(),
+        String name = "%s-%s-%s".formatted(isTwin ? "twin" : "seed", testCase.seed(),
                 folder.substring(folder.length() - 4));
         manifest = new Manifest(testCase, name, records.folder(), isTwin);
         installer = new Installer(testbed, namespace, manifest, records);

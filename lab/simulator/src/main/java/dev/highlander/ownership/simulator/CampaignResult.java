@@ -2,6 +2,7 @@ package dev.highlander.ownership.simulator;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The result of a {@link Campaign}.
@@ -28,7 +29,7 @@ public record CampaignResult(long seeds, List<SimulationResult> failures, long f
 
     @Override
     public String toString() {
-        return String.format("%,d schedules, %,d violating, %,.0f virtual hours in %.1f s (%,.0f schedules/s); %s",
+        return String.format(Locale.ROOT, "%,d schedules, %,d violating, %,.0f virtual hours in %.1f s (%,.0f schedules/s); %s",
                 seeds, failed,
                 virtualSeconds / 3600, elapsed.toNanos() / 1e9, rate(), tally);
     }

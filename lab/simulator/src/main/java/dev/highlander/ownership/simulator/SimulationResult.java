@@ -1,6 +1,7 @@
 package dev.highlander.ownership.simulator;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.StringJoiner;
 
 /**
@@ -33,7 +34,7 @@ public record SimulationResult(long seed, StoreKind store, String scenario, doub
         StringJoiner report = new StringJoiner("\n");
         report.add(store.label() + ", seed " + seed + ": " + scenario);
         history.forEach(report::add);
-        report.add(String.format("%.1f virtual seconds: %s", virtualSeconds, tally));
+        report.add(String.format(Locale.ROOT, "%.1f virtual seconds: %s", virtualSeconds, tally));
         violations.forEach(violation -> report.add("VIOLATION " + violation));
         report.add((passed() ? "passed" : "FAILED") + "; again with: " + command());
         return report.toString();

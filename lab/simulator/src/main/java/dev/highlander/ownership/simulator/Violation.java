@@ -1,5 +1,7 @@
 package dev.highlander.ownership.simulator;
 
+import java.util.Locale;
+
 /**
  * A violation of an invariant.
  *
@@ -46,6 +48,6 @@ public record Violation(Rule rule, double at, String what) {
 
     @Override
     public String toString() {
-        return String.format("%s at %.6f s: %s", rule, at, what);
+        return String.format(Locale.ROOT, "%s at %.6f s: %s", rule, at, what);
     }
 }

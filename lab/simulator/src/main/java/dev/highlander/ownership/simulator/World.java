@@ -3,6 +3,7 @@ package dev.highlander.ownership.simulator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ final class World {
             if (history.size() == MAX_HISTORY) {
                 history.removeFirst();
             }
-            history.addLast(String.format("%12.6f %s", now / 1e9, line.get()));
+            history.addLast(String.format(Locale.ROOT, "%12.6f %s", now / 1e9, line.get()));
         }
     }
 

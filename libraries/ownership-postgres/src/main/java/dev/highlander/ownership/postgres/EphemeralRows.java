@@ -38,8 +38,8 @@ final class EphemeralRows {
                     select set_config('statement_timeout', '%s', true), set_config('synchronous_commit', 'off', true);
                     with old as (
                         select key from %s l join %s e using (key)
-                        where key like '%%%s' and l.expires_at < now() - interval '%d seconds'
-                        limit %d for update skip locked
+                        where key like '%%%s' and l.expires_at < now() - interval '%s seconds'
+                        limit %s for update skip locked
                     ), locks as (delete from %2$s where key in (select key from old))
                     delete from %3$s where key in (select key from old)""".formatted(
                     LeaseCall.statementTimeout(timeout), database.qualified("leader_locks"),

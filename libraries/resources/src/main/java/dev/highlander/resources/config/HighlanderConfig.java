@@ -204,7 +204,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     /** Summarizes the settings on one line without secrets, for logs. */
     @Override
     public String toString() {
-        return "id=%s tenant=%s port=%d namespace=%s storageType=%s redis=%s databaseURL=%s cluster=%s workloads=%d"
+        return "id=%s tenant=%s port=%s namespace=%s storageType=%s redis=%s databaseURL=%s cluster=%s workloads=%s"
                 .formatted(id, tenant,
                         port, namespace, storageType, redis.addr, databaseUrl.map(DatabaseUrl::toString).orElse(""),
                         cluster.name,

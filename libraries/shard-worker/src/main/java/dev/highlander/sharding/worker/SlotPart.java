@@ -5,6 +5,7 @@ import dev.highlander.resources.shard.HashRange;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +35,7 @@ record SlotPart(SlotSet slots) implements Part {
     }
 
     private static String hash(long position) {
-        return "0x%08x00000000".formatted(position);
+        return String.format(Locale.ROOT, "0x%08x00000000", position);
     }
 
     @Override

@@ -112,7 +112,7 @@ public final class ControllerCommand implements Callable<Integer> {
                   console      %s
                   cluster      %s
                   ownership    %s%s, lease %s for %s ms
-                  workloads    %d from %s
+                  workloads    %s from %s
                 """.formatted(Version.text(), config.id(), config.tenant(), controller.consoleUrl(),
                 client.getMasterUrl(), store.type(), store.address().isEmpty() ? "" : " at " + store.address(),
                 SingletonController.lease(config.tenant()), config.leader().lockTtl().toMillis(),

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Runs checks and prints their findings as they come, or as one JSON document at the end. */
@@ -65,7 +66,7 @@ final class Report {
                     count(Finding.Level.WARN),
                     "notChecked", count(Finding.Level.SKIP)), out);
         } else {
-            out.printf("%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
+            out.printf(Locale.ROOT, "%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
                     count(Finding.Level.WARN),
                     count(Finding.Level.SKIP));
             out.flush();

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -74,7 +75,7 @@ abstract class DrainCommand extends ClusterCommand {
     }
 
     private static String left(int slots) {
-        return "%,d of %,d slots".formatted(slots, SlotSet.SLOTS);
+        return String.format(Locale.ROOT, "%,d of %,d slots", slots, SlotSet.SLOTS);
     }
 
     /** {@code highlander shards drain}. */

@@ -118,7 +118,7 @@ final class ExplainCommand extends ClusterCommand {
                 ? found.name()
                 : found.name() + ", keyed by " + StrategyNames.spec(division).keyBy() + " " + found.text());
         line("config", explanation.config());
-        line("position", "%,d, in slot %,d of %,d".formatted(explanation.position(), explanation.slot(),
+        line("position", String.format(Locale.ROOT, "%,d, in slot %,d of %,d", explanation.position(), explanation.slot(),
                 SlotSet.SLOTS));
         String owner = explanation.owner();
         line("owner", owner.isEmpty()

@@ -112,7 +112,7 @@ class DoctorTest {
         String program = Tools.require("redis-server").toString();
         int port = Ports.next();
         Path settings = Files.writeString(folder.resolve("redis.conf"), """
-                port %d
+                port %s
                 bind 127.0.0.1
                 save ""
                 maxmemory-policy allkeys-lru

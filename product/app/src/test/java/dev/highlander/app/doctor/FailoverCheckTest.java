@@ -528,7 +528,7 @@ class FailoverCheckTest {
     private void unguarded(String kind, String name, int replicas) {
         apply("""
                 ---
-                {apiVersion: apps/v1, kind: %1$s, metadata: {name: %2$s}, spec: {replicas: %3$d, selector: {matchLabels: {app: %2$s}},
+                {apiVersion: apps/v1, kind: %1$s, metadata: {name: %2$s}, spec: {replicas: %3$s, selector: {matchLabels: {app: %2$s}},
                   template: {metadata: {labels: {app: %2$s}}, spec: {containers: [{name: main, image: main}]}}}}
                 ---
                 {apiVersion: v1, kind: Pod, metadata: {name: %2$s-0, ownerReferences: [{apiVersion: apps/v1, uid: owner, %4$s}]},

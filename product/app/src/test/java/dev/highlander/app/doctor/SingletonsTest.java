@@ -65,7 +65,7 @@ class SingletonsTest {
                 kind: %1$s
                 metadata: {name: %2$s, namespace: default}
                 spec:
-                  replicas: %3$d
+                  replicas: %3$s
                   selector: {matchLabels: {app: %2$s}}
                   template: {metadata: {labels: {app: %2$s}}, spec: {%4$s}}
                 """.formatted(kind, name, replicas, pod)).create();

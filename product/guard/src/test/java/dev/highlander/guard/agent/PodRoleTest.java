@@ -481,7 +481,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
                         {"name": "GUARD_HAND_OVER_MILLIS", "value": "30000"}]}],
                       "containers": [{"name": "logs"}, {"name": "main", "image": "%s", "command": ["%s"],
                         "readinessProbe": {"exec": {"command": ["gate", "probe", "status", "%s"]}}}]},
-                     "status": {"phase": "%s", "containerStatuses": [{"name": "main", "restartCount": %d}], "conditions": [
+                     "status": {"phase": "%s", "containerStatuses": [{"name": "main", "restartCount": %s}], "conditions": [
                       {"type": "ContainersReady", "status": "%s"}, {"type": "Ready", "status": "%s", "reason": "%s"},
                       {"type": "DisruptionTarget", "status": "%s", "reason": "%s"}]}}"""
                     .formatted(deletion, name, name, owner, revision, PodLayout.ROLE_LABEL,

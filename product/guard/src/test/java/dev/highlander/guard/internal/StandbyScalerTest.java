@@ -32,7 +32,7 @@ class StandbyScalerTest {
             }
             return new KubernetesApi.Response(200,
                     """
-                            {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": %d, "template": {"metadata": {"annotations": {%s}}}}}
+                            {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": %s, "template": {"metadata": {"annotations": {%s}}}}}
                             """
                             .formatted(replicas, annotations));
         }, "default", Map.of(StandbyScaler.TARGET, "deployments/web"));

@@ -207,7 +207,7 @@ class HolderHistoryTest {
     }
 
     private static String line(Tenure tenure) {
-        return "%s@%d %s..%s %s %s %s".formatted(tenure.pod(), tenure.epoch(), second(tenure.from()),
+        return "%s@%s %s..%s %s %s %s".formatted(tenure.pod(), tenure.epoch(), second(tenure.from()),
                 second(tenure.to()), tenure.state(), tenure.predecessor(), tenure.reason()).strip();
     }
 

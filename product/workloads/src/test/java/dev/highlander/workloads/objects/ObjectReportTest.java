@@ -89,8 +89,8 @@ class ObjectReportTest {
     private static Deployment deployment(int wanted, int seen, int pods, int ready, int upToDate) {
         return read(Deployment.class, """
                 metadata: {name: api, generation: 2}
-                spec: {replicas: %d, selector: {matchLabels: {app: api}}, template: {}}
-                status: {observedGeneration: %d, replicas: %d, readyReplicas: %d, updatedReplicas: %d}
+                spec: {replicas: %s, selector: {matchLabels: {app: api}}, template: {}}
+                status: {observedGeneration: %s, replicas: %s, readyReplicas: %s, updatedReplicas: %s}
                 """.formatted(wanted, seen, pods, ready, upToDate));
     }
 
@@ -105,12 +105,12 @@ class ObjectReportTest {
     private static Pod pod(int second, String revision, int restarts, String state) {
         return read(Pod.class,
                 """
-                        metadata: {name: api-1, creationTimestamp: "2026-01-01T00:00:0%dZ", labels: {controller-revision-hash: %s}}
+                        metadata: {name: api-1, creationTimestamp: "2026-01-01T00:00:0%sZ", labels: {controller-revision-hash: %s}}
                         spec: {containers: []}
                         status:
                           phase: Running
                           containerStatuses:
-                            - {name: main, restartCount: %d, state: {%s}, lastState: {terminated: {exitCode: 3}}}
+                            - {name: main, restartCount: %s, state: {%s}, lastState: {terminated: {exitCode: 3}}}
                         """
                         .formatted(second, revision, restarts, state));
     }

@@ -55,7 +55,7 @@ record Shape(boolean injected, boolean standby, Placement placement, int startSe
     List<PodTemplateSpec> templates() {
         return TEMPLATES.computeIfAbsent(injected + " " + standby + " " + placement, _ -> {
             String manifest = """
-                    {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: %d, selector: {matchLabels: {app: web}},
+                    {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: %s, selector: {matchLabels: {app: web}},
                       strategy: {type: Recreate}, template: {metadata: {labels: {app: web}}, spec: {%s
                         containers: [{name: web, image: web, command: [serve], readinessProbe: {exec: {command: [check]}}}]}}}}
                     """

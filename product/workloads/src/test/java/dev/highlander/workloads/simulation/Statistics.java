@@ -1,6 +1,7 @@
 package dev.highlander.workloads.simulation;
 
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ final class Statistics {
         return seeds + " seeds, " + millis / 3_600_000 + " simulated hours\nfaults: " + faults
                 + "\ndown while the twin was up:\n"
                 + exceptions.entrySet().stream()
-                        .map(entry -> "  %-26s %5d times, longest %4d s".formatted(entry.getKey(),
+                        .map(entry -> String.format(Locale.ROOT, "  %-26s %5d times, longest %4d s", entry.getKey(),
                                 entry.getValue().count, Math.ceilDiv(entry.getValue().longest, 1000)))
                         .collect(Collectors.joining("\n"));
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Recordings;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class FieldOwnershipTest {
@@ -87,7 +88,7 @@ class FieldOwnershipTest {
                 data.append(",'k").append(j).append("':'1'");
             }
             live = write(live, "{'metadata':{'name':'x'},'data':{" + data + "}}", "m" + i,
-                    String.format("2026-01-01T00:00:%02dZ", i));
+                    String.format(Locale.ROOT, "2026-01-01T00:00:%02dZ", i));
         }
         assertThat(owners(live)).hasSize(10);
         assertThat(fields(live, "ancient-changes").hasField("data", "k0")).isTrue();

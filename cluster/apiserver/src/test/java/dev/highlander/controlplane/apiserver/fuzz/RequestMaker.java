@@ -9,6 +9,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Generates almost valid requests, deterministically for a seed. */
 final class RequestMaker {
@@ -390,7 +391,7 @@ final class RequestMaker {
     private static String percent(String part) {
         StringBuilder encoded = new StringBuilder();
         for (byte b : part.getBytes(StandardCharsets.UTF_8)) {
-            encoded.append('%').append(String.format("%02x", b));
+            encoded.append('%').append(String.format(Locale.ROOT, "%02x", b));
         }
         return encoded.toString();
     }

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +50,7 @@ class ComponentStatusesTest {
     private void lease(String name, Instant renewed) throws IOException {
         server.ask(ADMIN, "POST", LEASES, "{'metadata':{'name':'" + name + "'},'spec':{'holderIdentity':'a',"
                 + "'leaseDurationSeconds':15,'renewTime':'"
-                + DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX").format(renewed.atOffset(ZoneOffset.UTC))
+                + DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT).format(renewed.atOffset(ZoneOffset.UTC))
                 + "'}}", 201);
     }
 

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -27,7 +28,7 @@ class LargeListsTest {
 
     private void make(int maps) throws IOException {
         for (int i = 0; i < maps; i++) {
-            String body = "{\"metadata\":{\"name\":\"m-%03d\"},\"data\":{\"k\":\"%s\"}}".formatted(i, PADDING);
+            String body = String.format(Locale.ROOT, "{\"metadata\":{\"name\":\"m-%03d\"},\"data\":{\"k\":\"%s\"}}", i, PADDING);
             assertThat(server.ask("POST", MAPS, "application/json", "application/json",
                     body.getBytes(StandardCharsets.UTF_8)).status()).isEqualTo(201);
         }
@@ -47,7 +48,7 @@ class LargeListsTest {
         JsonNode list = new ObjectMapper().readTree(plain.answerBytes());
         assertThat(list.path("kind").asText()).isEqualTo("ConfigMapList");
         assertThat(list.path("items").size()).isGreaterThanOrEqualTo(maps);
-        assertThat(list.findValuesAsText("name")).contains("m-000", "m-%03d".formatted(maps - 1));
+        assertThat(list.findValuesAsText("name")).contains("m-000", String.format(Locale.ROOT, "m-%03d", maps - 1));
         boolean large = maps > 100;
         assertThat(zipped.answerHeader("Content-Encoding")).isEqualTo(large ? "gzip" : null);
         if (large) {

@@ -6,6 +6,7 @@ import dev.highlander.controlplane.apiserver.fields.Owner;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.IntConsumer;
 
 /**
@@ -79,6 +80,6 @@ final class WritePathSpeed {
             }
             best = Math.min(best, System.nanoTime() - start);
         }
-        out.printf("%-36s %6.2f us%n", name, best / 1000.0 / BATCH);
+        out.printf(Locale.ROOT, "%-36s %6.2f us%n", name, best / 1000.0 / BATCH);
     }
 }

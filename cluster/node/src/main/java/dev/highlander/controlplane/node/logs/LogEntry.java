@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * The CRI log format: {@code TIME stdout|stderr F|P TEXT}, where P marks a partial line that continues in the stream's
@@ -17,7 +18,7 @@ final class LogEntry {
     /** The length of the header in bytes, which is the offset of the text. */
     static final int HEAD_LENGTH = TIME_LENGTH + " stdout F ".length();
 
-    private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'")
+    private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     private LogEntry() {}

@@ -76,7 +76,7 @@ public record Backup(Root root, Map<String, String> keys) {
     }
 
     private void write(ZipOutputStream zip) throws IOException {
-        put(zip, "manifest", "format=%d%nencoding=%d%nrevision=%s%ndigest=%s%nkeys=%s%n"
+        put(zip, "manifest", "format=%s%nencoding=%s%nrevision=%s%ndigest=%s%nkeys=%s%n"
                 .formatted(FORMAT, Encoder.VERSION, root.revision(), Contents.whole(root).digest(),
                         new TreeMap<>(keys).keySet())
                 .getBytes(StandardCharsets.US_ASCII));

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.store.journal;
 import dev.highlander.controlplane.store.Revision;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
@@ -36,7 +37,7 @@ record FileHeader(Kind kind, int version, long salt, Revision revision) {
 
         /** The name of the file of a revision; names sort as their revisions do. */
         String fileName(Revision revision) {
-            return "%s%019d%s".formatted(prefix, revision.value(), suffix);
+            return String.format(Locale.ROOT, "%s%019d%s", prefix, revision.value(), suffix);
         }
 
         /** Whether a file of this name is of this kind. */

@@ -19,6 +19,7 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /** A view is an immutable snapshot of one revision. */
@@ -111,7 +112,7 @@ public abstract class ViewContract extends StoreContract {
     void pagesOfAnOldRevisionDoNotSeeWhatCameLater() throws Exception {
         Store store = open();
         for (int i = 0; i < 100; i++) {
-            add(store, key("default", "n%03d".formatted(i * 2)));
+            add(store, key("default", String.format(Locale.ROOT, "n%03d", i * 2)));
         }
         Revision listed = store.view().revision();
         List<String> paged = new ArrayList<>();
@@ -124,7 +125,7 @@ public abstract class ViewContract extends StoreContract {
             }
             page.stream().limit(7).forEach(paged::add);
             last = key("default", paged.getLast());
-            add(store, key("default", "n%03d".formatted(paged.size() * 2 + 1)));
+            add(store, key("default", String.format(Locale.ROOT, "n%03d", paged.size() * 2 + 1)));
         }
 
         assertThat(paged).hasSize(100).doesNotHaveDuplicates().isSorted()

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Random;
@@ -143,8 +144,8 @@ class EntryTreeTest {
         EntryTree up = EntryTree.EMPTY;
         EntryTree down = EntryTree.EMPTY;
         for (int i = 0; i < 10_000; i++) {
-            up = up.with(entry(new Key("c", "n", "%06d".formatted(i)), 1));
-            down = down.with(entry(new Key("c", "n", "%06d".formatted(10_000 - i)), 1));
+            up = up.with(entry(new Key("c", "n", String.format(Locale.ROOT, "%06d", i)), 1));
+            down = down.with(entry(new Key("c", "n", String.format(Locale.ROOT, "%06d", 10_000 - i)), 1));
         }
         up.check();
         down.check();

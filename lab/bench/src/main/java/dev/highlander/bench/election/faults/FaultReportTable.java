@@ -30,7 +30,7 @@ public final class FaultReportTable {
     }
 
     private void head(FaultReport report) {
-        text.line("TTL %d ms, a write (effect) every %d ms, %s, seed %d.".formatted(report.options().ttl().toMillis(),
+        text.line("TTL %s ms, a write (effect) every %s ms, %s, seed %s.".formatted(report.options().ttl().toMillis(),
                 FaultOptions.EFFECT_EVERY.toMillis(), report.options().fenced()
                         ? "with fencing"
                         : "without fencing (leases only)",
@@ -47,11 +47,11 @@ public final class FaultReportTable {
             return;
         }
         Checker.Tally tally = row.tally();
-        row(row.fault().title(), row.store(), "%,d".formatted(row.runs().size()), "%,d".formatted(tally.effects()),
-                "%,d".formatted(tally.doubles()), "%,d".formatted(tally.stale()), millis(row.gap(0.5)),
+        row(row.fault().title(), row.store(), String.format(Locale.ROOT, "%,d", row.runs().size()), String.format(Locale.ROOT, "%,d", tally.effects()),
+                String.format(Locale.ROOT, "%,d", tally.doubles()), String.format(Locale.ROOT, "%,d", tally.stale()), millis(row.gap(0.5)),
                 millis(row.gap(0.99)),
                 millis(row.gap(1)),
-                "%,d".formatted(tally.changes()),
+                String.format(Locale.ROOT, "%,d", tally.changes()),
                 remark);
     }
 

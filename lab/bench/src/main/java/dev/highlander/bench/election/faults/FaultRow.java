@@ -70,7 +70,7 @@ public record FaultRow(Fault fault, String store, boolean fenced, List<FaultRun>
                 case TAKEN_OVER -> "NOT TAKEN OVER";
                 case OWNED_AGAIN -> "NOT OWNED AGAIN";
                 case KEPT -> "OWNER CHANGED";
-            } + (misses() < runs.size() ? " %d×".formatted(misses()) : ""));
+            } + (misses() < runs.size() ? " %s×".formatted(misses()) : ""));
         }
         return faults;
     }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -130,8 +131,8 @@ public final class FaultSuite {
     }
 
     private String summary(String title, int number, FaultRun run) {
-        return "%s, run %d of %d: %s, %,d double, %,d stale refused%s".formatted(title, number, options.runs(),
-                run.gap().map(gap -> "no writes for %,d ms".formatted(gap.toMillis())).orElse("writes did not resume"),
+        return String.format(Locale.ROOT, "%s, run %d of %d: %s, %,d double, %,d stale refused%s", title, number, options.runs(),
+                run.gap().map(gap -> String.format(Locale.ROOT, "no writes for %,d ms", gap.toMillis())).orElse("writes did not resume"),
                 run.tally().doubles(), run.tally().stale(), run.reachedOutcome() ? "" : ", OUTCOME MISSED");
     }
 }

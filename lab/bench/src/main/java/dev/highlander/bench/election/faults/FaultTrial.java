@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,7 @@ final class FaultTrial {
             Waiting.pause(time, each);
         }
         // Report the actual duration: on a busy machine it can be long enough for the lease to expire legitimately.
-        how = "%,d ms long".formatted(time.since(began).toMillis());
+        how = String.format(Locale.ROOT, "%,d ms long", time.since(began).toMillis());
     }
 
     private void restart(boolean abruptly)
@@ -149,7 +150,7 @@ final class FaultTrial {
         long began = time.nanos();
         server.stop(abruptly);
         server.start();
-        how = "away for %,d ms".formatted(time.since(began).toMillis());
+        how = String.format(Locale.ROOT, "away for %,d ms", time.since(began).toMillis());
     }
 
     /** Waits for the fault's duration. Returns false if an expected takeover did not happen. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class CostTrial {
             long began = time.nanos();
             boolean all = holder.awaitAll(count, ACQUIRE_TIMEOUT, POLL_INTERVAL, time);
             String note = all ? null : "not all taken within " + ACQUIRE_TIMEOUT.toSeconds() + " s";
-            progress.accept("%s: %,d leases taken in %.1f s".formatted(server, holder.count().held(),
+            progress.accept(String.format(Locale.ROOT, "%s: %,d leases taken in %.1f s", server, holder.count().held(),
                     time.since(began).toMillis() / 1e3));
             Waiting.pause(time, options.window().multipliedBy(WARM_UP_WINDOWS));
             List<Sample> samples = new ArrayList<>();
@@ -67,7 +68,7 @@ final class CostTrial {
                 samples.add(sample(holder, meter));
             }
             CostRow row = row(count, samples, note);
-            progress.accept("%s: %,d leases, %.1f %% of a core".formatted(server, row.held(), row.processor() * 100));
+            progress.accept(String.format(Locale.ROOT, "%s: %,d leases, %.1f %% of a core", server, row.held(), row.processor() * 100));
             if (release) {
                 holder.end();
             }

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -157,7 +158,7 @@ public final class SpeedRun {
                 options.rounds());
         latencies.addAll(rows);
         rows.forEach(row -> progress
-                .accept("%s: %s, p50 %.2f ms, p99 %.2f ms".formatted(server, row.step(), row.p50(), row.p99())));
+                .accept(String.format(Locale.ROOT, "%s: %s, p50 %.2f ms, p99 %.2f ms", server, row.step(), row.p50(), row.p99())));
     }
 
     /** The exclusive upper limit on the number of leases measured on a store. */
@@ -172,9 +173,9 @@ public final class SpeedRun {
                 server instanceof SomebodysServer);
         gaps.add(new GapRow(Part.SUCCESSION, server.name(), store.kind(), Contestant.OURS.name(), true,
                 options.heldTtl(), List.of(run),
-                "%,d leases of %d s".formatted(count, options.heldTtl().toSeconds())));
-        progress.accept("%s: %,d leases of a killed process %s".formatted(server.name(), count,
-                run.takeOver().map(gap -> "taken over in %.1f s".formatted(gap.toMillis() / 1e3))
+                String.format(Locale.ROOT, "%,d leases of %d s", count, options.heldTtl().toSeconds())));
+        progress.accept(String.format(Locale.ROOT, "%s: %,d leases of a killed process %s", server.name(), count,
+                run.takeOver().map(gap -> String.format(Locale.ROOT, "taken over in %.1f s", gap.toMillis() / 1e3))
                         .orElse("not taken over")));
     }
 
@@ -229,7 +230,7 @@ public final class SpeedRun {
                     miss(server.name(), part.title() + ", " + contestant.name() + ", after " + found.size() + " runs",
                             e, true);
                 }
-                progress.accept("%s: %s, %s, round %d of %d: %s".formatted(server.name(), part.title(),
+                progress.accept("%s: %s, %s, round %s of %s: %s".formatted(server.name(), part.title(),
                         contestant.name(), round,
                         options.rounds(), summary(found)));
             }
@@ -274,7 +275,7 @@ public final class SpeedRun {
         return runs.isEmpty()
                 ? "nothing"
                 : runs.stream().flatMap(run -> run.idle().stream())
-                        .map(gap -> "%.0f".formatted(gap.toNanos() / 1e6)).toList() + " ms without an effect";
+                        .map(gap -> String.format(Locale.ROOT, "%.0f", gap.toNanos() / 1e6)).toList() + " ms without an effect";
     }
 
     /** One measurement. */

@@ -7,6 +7,7 @@ import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Kills a process that holds many leases, and measures how long a standby takes to acquire them all. */
@@ -41,7 +42,7 @@ final class SuccessionTrial {
         try (HolderProcess holder = HolderProcess.start(address, prefix, count, ttl, folder)) {
             if (!holder.awaitAll(count, CostTrial.ACQUIRE_TIMEOUT, POLL_INTERVAL, time)) {
                 throw new ElectionException(
-                        "%,d of %,d leases taken within %d s".formatted(holder.count().held(), count,
+                        String.format(Locale.ROOT, "%,d of %,d leases taken within %d s", holder.count().held(), count,
                                 CostTrial.ACQUIRE_TIMEOUT.toSeconds()),
                         null);
             }

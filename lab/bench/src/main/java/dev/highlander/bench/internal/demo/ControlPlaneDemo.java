@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -90,7 +91,7 @@ final class ControlPlaneDemo {
 
     private void scale(KubernetesClient client, int replicas) throws ElectionException, InterruptedException {
         run.say("applying a ReplicaSet of " + replicas);
-        client.resource(REPLICA_SET.formatted(replicas)).serverSideApply();
+        client.resource(String.format(Locale.ROOT, REPLICA_SET, replicas)).serverSideApply();
         run.await(replicas + " running pods",
                 () -> client.pods().withField("status.phase", "Running").list().getItems().size() >= replicas);
         run.say(replicas + " pods are running");
@@ -101,6 +102,6 @@ final class ControlPlaneDemo {
                 "Highlander-Epoch", Long.toString(deposed.epoch())));
         run.say("the demo now sends a write in the name of " + deposed.leader() + ", as if it had been delayed");
         run.checkRejected("a write with the epoch of " + deposed.leader(),
-                () -> stale.resource(REPLICA_SET.formatted(0)).serverSideApply());
+                () -> stale.resource(String.format(Locale.ROOT, REPLICA_SET, 0)).serverSideApply());
     }
 }

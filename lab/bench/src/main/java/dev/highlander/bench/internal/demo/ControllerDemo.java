@@ -121,7 +121,7 @@ final class ControllerDemo {
 
         run.say("the demo now sends a write with the old leader's epoch, as if it had been delayed");
         run.checkRejected("a write with the old leader's epoch", () -> pod.patch(PatchContext.of(PatchType.JSON_MERGE),
-                "{\"metadata\":{\"annotations\":{\"%s\":\"%d\"}}}".formatted(Marks.EPOCH, deposed.epoch())));
+                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(Marks.EPOCH, deposed.epoch())));
         controllers.checkEpochs();
         run.checkNoOverlap(heartbeats.overlap(PROGRAM));
     }

@@ -45,7 +45,7 @@ enum Demo {
     private static void shards(DemoRun run) throws IOException, ElectionException, InterruptedException {
         ShardFaultOptions options = new ShardFaultOptions(List.of(ShardFault.PAUSE, ShardFault.MANAGER_TRANSFER), 3,
                 Duration.ofSeconds(5), 200, 20);
-        run.say("dividing %d ConfigMaps, of which %d change each second, with a lease of %d s"
+        run.say("dividing %s ConfigMaps, of which %s change each second, with a lease of %s s"
                 .formatted(options.objects(), options.changes(), options.lease().toSeconds()));
         List<String> faults = options.faults().stream().map(ShardFault::title).toList();
         ShardFaultReport report = new ShardFaultSuite(options, run.folder, run.time,
@@ -53,7 +53,7 @@ enum Demo {
         for (ShardFaultReport.Row row : report.rows()) {
             row.violations().forEach(run::say);
             run.check(row.violations().isEmpty(),
-                    "%s: %d objects processed, %d lost or with two owners"
+                    "%s: %s objects processed, %s lost or with two owners"
                             .formatted(row.fault().id(), row.effects(), row.violations().size()));
         }
     }

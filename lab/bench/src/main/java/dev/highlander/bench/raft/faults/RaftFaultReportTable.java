@@ -32,7 +32,7 @@ public final class RaftFaultReportTable {
     private void head(RaftFaultReport report) {
         Set<String> isolations = new LinkedHashSet<>();
         report.rows().stream().map(RaftFaultRow::isolation).filter(name -> !name.isEmpty()).forEach(isolations::add);
-        text.line("Nodes in processes of their own%s, election time-outs %d to %d ms, seed %d."
+        text.line("Nodes in processes of their own%s, election time-outs %s to %s ms, seed %s."
                 .formatted(isolations.isEmpty() ? "" : ", " + String.join("; ", isolations),
                         report.options().election().toMillis(), 2 * report.options().election().toMillis(),
                         report.options().seed()));
@@ -46,8 +46,8 @@ public final class RaftFaultReportTable {
             cells(row.fault().title(), "0", "", "", "", "", "", "", "", remark);
             return;
         }
-        cells(row.fault().title(), "%,d".formatted(row.runs().size()), "%,d".formatted(row.operations()),
-                "%,d".formatted(row.unknown()), "%,d".formatted(row.violations()), millis(row.withoutWrites(0.5)),
+        cells(row.fault().title(), String.format(Locale.ROOT, "%,d", row.runs().size()), String.format(Locale.ROOT, "%,d", row.operations()),
+                String.format(Locale.ROOT, "%,d", row.unknown()), String.format(Locale.ROOT, "%,d", row.violations()), millis(row.withoutWrites(0.5)),
                 millis(row.withoutWrites(1)), millis(row.withoutOwner(0.5)), millis(row.withoutOwner(1)), remark);
     }
 

@@ -71,7 +71,7 @@ public record RaftFaultRow(RaftFault fault, String isolation, List<RaftFaultRun>
 
     private void count(long times, String what, List<String> faults) {
         if (times > 0) {
-            faults.add(what + (times < runs.size() ? " %d×".formatted(times) : ""));
+            faults.add(what + (times < runs.size() ? " %s×".formatted(times) : ""));
         }
     }
 }

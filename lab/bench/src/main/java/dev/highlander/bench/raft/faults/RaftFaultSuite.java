@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
@@ -90,8 +91,7 @@ public final class RaftFaultSuite {
     }
 
     private String summary(RaftFault fault, int number, RaftFaultRun run) {
-        return "%s, run %d of %d: %,d operations, %,d unknown, %,d violations, no write for %,d ms, no owner for %,d ms%s%s"
-                .formatted(fault.title(), number, options.runs(), run.operations(), run.unknown(),
+        return String.format(Locale.ROOT, "%s, run %d of %d: %,d operations, %,d unknown, %,d violations, no write for %,d ms, no owner for %,d ms%s%s", fault.title(), number, options.runs(), run.operations(), run.unknown(),
                         run.violations().size(), run.withoutWrites().toMillis(), run.withoutOwner().toMillis(),
                         run.reached() ? "" : ", " + fault.outcome().missed(),
                         run.goesOn() ? "" : ", " + RaftFault.Outcome.GOES_ON.missed());

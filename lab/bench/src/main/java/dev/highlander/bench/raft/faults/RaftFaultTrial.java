@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -238,9 +239,9 @@ final class RaftFaultTrial {
             Waiting.pause(time, FLOW);
         }
         how = disk == null
-                ? "the process was paused %d times for %d ms, because no disk can be frozen: %s"
+                ? "the process was paused %s times for %s ms, because no disk can be frozen: %s"
                         .formatted(STALLS, SHORT_STALL.toMillis(), group.diskMissing())
-                : "ext4 in a file, frozen (fsfreeze) %d times for %d ms".formatted(STALLS, STALL.toMillis());
+                : "ext4 in a file, frozen (fsfreeze) %s times for %s ms".formatted(STALLS, STALL.toMillis());
         return true;
     }
 
@@ -248,8 +249,7 @@ final class RaftFaultTrial {
         long began = time.nanos();
         group.disk(leader).orElseThrow().stall();
         boolean taken = takenOver(began, leader, load);
-        how = "frozen for %.1f lease TTLs, until the takeover"
-                .formatted((double) time.since(began).toNanos() / group.lease().toNanos());
+        how = String.format(Locale.ROOT, "frozen for %.1f lease TTLs, until the takeover", (double) time.since(began).toNanos() / group.lease().toNanos());
         return taken;
     }
 
@@ -303,7 +303,7 @@ final class RaftFaultTrial {
             Waiting.pause(time, BETWEEN);
         }
         if (done < TRANSFERS) {
-            how = "%d of %d transfers succeeded".formatted(done, TRANSFERS);
+            how = "%s of %s transfers succeeded".formatted(done, TRANSFERS);
         }
         return true;
     }

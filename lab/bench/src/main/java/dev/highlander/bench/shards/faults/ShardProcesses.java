@@ -65,7 +65,7 @@ final class ShardProcesses implements AutoCloseable {
         try {
             return (ObjectNode) new ObjectMapper().readTree(
                     """
-                            {"healthCheckInterval": "%ds", "workers": {"managed": false},
+                            {"healthCheckInterval": "%ss", "workers": {"managed": false},
                              "sharded": [{"apiVersion": "v1", "kind": "ConfigMap", "labelSelector": {"matchLabels": {"app": "keys"}}}],
                              "processor": {"http": {"url": "%s"}, "concurrency": 8}}
                             """

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -143,7 +144,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (System.out.checkError()) {
             throw new UserError("the result cannot be written to standard output; check that the disk has room");
         }
-        err.printf("Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(), jobs.leftOut(),
+        err.printf(Locale.ROOT, "Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(), jobs.leftOut(),
                 advice(manifests, form) + (jobs.notifiesOfOutput() ? RECEIVER : ""));
         return jobs.leftOut() == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }

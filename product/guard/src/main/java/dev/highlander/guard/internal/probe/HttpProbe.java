@@ -203,7 +203,7 @@ final class HttpProbe {
         StringBuilder escaped = new StringBuilder();
         for (byte next : text.replaceAll("%(?![0-9a-fA-F]{2})", "%25").getBytes(UTF_8)) {
             escaped.append(next <= ' ' || next == 127 || "\"<>\\^`{|}".indexOf(next) >= 0
-                    ? "%%%02X".formatted(next & 0xff)
+                    ? String.format(Locale.ROOT, "%%%02X", next & 0xff)
                     : String.valueOf((char) next));
         }
         return escaped.toString();

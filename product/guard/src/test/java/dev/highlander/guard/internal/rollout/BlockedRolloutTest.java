@@ -90,7 +90,7 @@ class BlockedRolloutTest {
 
     private static String set(String name, String owner, String template, int wanted, int created) {
         return ("{'metadata': {'name': '%s', 'resourceVersion': '7', 'ownerReferences': [{'uid': '%s'}]},"
-                + " 'spec': {'replicas': %d, %s}, 'status': {'replicas': %d}}")
+                + " 'spec': {'replicas': %s, %s}, 'status': {'replicas': %s}}")
                 .formatted(name, owner, wanted, template, created);
     }
 }

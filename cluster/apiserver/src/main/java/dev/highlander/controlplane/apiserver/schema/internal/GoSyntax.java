@@ -74,9 +74,9 @@ public final class GoSyntax {
             } else if (isPrintable(character)) {
                 quoted.appendCodePoint(character);
             } else if (character < 0x80) {
-                quoted.append("\\x%02x".formatted(character));
+                quoted.append(String.format(Locale.ROOT, "\\x%02x", character));
             } else {
-                quoted.append(character > 0xffff ? "\\U%08x".formatted(character) : "\\u%04x".formatted(character));
+                quoted.append(character > 0xffff ? String.format(Locale.ROOT, "\\U%08x", character) : String.format(Locale.ROOT, "\\u%04x", character));
             }
         });
         return quoted.append('"').toString();

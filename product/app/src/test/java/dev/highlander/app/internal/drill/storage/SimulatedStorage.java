@@ -88,10 +88,10 @@ final class SimulatedStorage implements TimeSource, AutoCloseable {
         boolean detached = detach != Detach.HANGS && !volumesInUse().contains(SCRATCH_VOLUME)
                 && pods.stream().noneMatch(pod -> is(pod, "writer"));
         if (detached && detach == Detach.FENCES) {
-            logs.merge("old", "failed %1$d %1$d Input/output error\n".formatted(second), String::concat);
+            logs.merge("old", "failed %1$s %1$s Input/output error\n".formatted(second), String::concat);
         } else {
             disk.append(' ').append(second);
-            logs.merge("old", "ok %1$d %1$d \n".formatted(second), String::concat);
+            logs.merge("old", "ok %1$s %1$s \n".formatted(second), String::concat);
         }
         if (detached) {
             logs.merge("new", "records" + disk + "\n", String::concat);

@@ -43,7 +43,7 @@ class OutageWarningsTest {
         String _ = manifests.inject("""
                 apiVersion: apps/v1
                 kind: Deployment
-                metadata: {name: app, annotations: {%s: '%s', inject.highlander.plexobject.io/standbys: '%d'}}
+                metadata: {name: app, annotations: {%s: '%s', inject.highlander.plexobject.io/standbys: '%s'}}
                 spec:
                   selector: {matchLabels: {app: app}}
                   template:

@@ -50,7 +50,7 @@ class RollbackPlannerTest {
                 parse("""
                         {metadata: {name: web, namespace: default, generation: 2, labels: {highlander.plexobject.io/injected: 'true'}},
                          spec: {selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {%s}}},
-                         status: {observedGeneration: %d}}"""
+                         status: {observedGeneration: %s}}"""
                         .formatted(pod, observedGeneration), Deployment.class));
     }
 
