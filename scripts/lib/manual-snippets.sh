@@ -2,6 +2,7 @@
 # Sourced by scripts/examples: an election, a Spring application and a sharded operator, pasted together from the manual.
 # Every repository, BOM, dependency, setting and call of Highlander comes from a snippet. This file adds what the reader already has:
 # an empty pom, the class around a method, a table and a reconciler.
+# shellcheck disable=SC2154 # scripts/examples sets the variables
 
 snippet() { # PAGE LANGUAGE TEXT: the page's first code block that contains the text
   awk -v fence='```'"$2" -v text="$3" '

@@ -37,7 +37,7 @@ build_previous_package() {
   rm -rf "$checkout"
   git clone --quiet --shared . "$checkout"
   git -C "$checkout" checkout --quiet "$(sed -n 's/^last_release=\([0-9a-f]*\).*/\1/p' scripts/e2e)"
-  cd "$checkout"
+  cd "$checkout" || exit
   mvn -B -ntp -Dbuild.quick=true -DskipTests -pl cluster/app,deploy/image -am package
   logs=$checkout build_package
 }
@@ -67,7 +67,7 @@ await_started() {
 # Changes to the checkout, and provides the machines' root and /shared/highlander.deb.
 prepare_machines() { # [FILE.deb]
   local package=${1:+$(realpath "$1")}
-  cd "$(dirname "$0")/.."
+  cd "$(dirname "$0")/.." || exit
   root=${XDG_CACHE_HOME:-$HOME/.cache}/highlander/cron-twin-root-$(cksum <<<$root_packages | cut -d ' ' -f 1)
   logs=$PWD/target/$script
   cgroup=$(findmnt --first-only -nt cgroup2 -o TARGET)/highlander-$script-$$ || fail "no cgroup2 file system is mounted"
@@ -127,6 +127,7 @@ on() { # NAME COMMAND...
   nsenter --target "$(<"$work/$1/init")" --all env -i PATH=/usr/sbin:/usr/bin HOME=/root "${@:2}"
 }
 
+# shellcheck disable=SC2120 # the scripts that source this file pass a name
 power_off() { # NAME, or nothing for all
   local group=$cgroup/${1:-}
   echo 1 >"$group/cgroup.kill"

@@ -2,6 +2,7 @@
 # launch script reports "ok". It claims the attempt, starts it and records its exit code, whether or not an agent runs.
 # Descriptors 4 and 5 are the pipes for the command's output; see relay.sh.
 # Only paths relative to the directory are used after the start: a volume may hide every other way to it.
+# shellcheck shell=sh disable=SC2034,SC2238 # read names the fields that it skips, and "exit" is a file
 cd "$1" || exit 125
 
 # 1. Identify this process. Field 6 is the session, and field 22 the start time, which detects PID reuse.
