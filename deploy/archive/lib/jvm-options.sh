@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2034 # the launchers read the variables
 # The JVM options for ./highlander and for the archive's bin/highlander. Source it with the command's arguments.
 # It sets $options, and $cache_name to the file name of the start-up cache.
 

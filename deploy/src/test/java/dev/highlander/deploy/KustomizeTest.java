@@ -84,8 +84,9 @@ class KustomizeTest {
         Path answer = folder.resolve("kustomized.yaml");
         Process process;
         try {
-            process = ChildProcesses.start(new ProcessBuilder("kubectl", "kustomize", variant).redirectOutput(answer.toFile())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT));
+            process = ChildProcesses
+                    .start(new ProcessBuilder("kubectl", "kustomize", variant).redirectOutput(answer.toFile())
+                            .redirectError(ProcessBuilder.Redirect.INHERIT));
         } catch (IOException e) {
             System.err.println("kubectl is not installed: " + variant + " is tried as it was rendered last");
             return Optional.empty();

@@ -25,8 +25,9 @@ public record ProcessResult(int exitCode, String output) {
     public static ProcessResult of(ProcessBuilder program) throws IOException, InterruptedException {
         Path log = Files.createTempFile("process", ".log");
         try {
-            Process process = ChildProcesses.start(program.redirectErrorStream(program.redirectError().equals(ProcessBuilder.Redirect.PIPE))
-                    .redirectOutput(log.toFile()));
+            Process process = ChildProcesses
+                    .start(program.redirectErrorStream(program.redirectError().equals(ProcessBuilder.Redirect.PIPE))
+                            .redirectOutput(log.toFile()));
             try {
                 process.getOutputStream().close();
                 boolean ended = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);

@@ -112,10 +112,11 @@ class ExamplesTest {
     /** Runs a program in a process of its own, and gives what it printed apart from the log. */
     private List<String> run(String program) throws Exception {
         compile();
-        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-classpath",
-                classes + System.getProperty("path.separator") + System.getProperty("java.class.path"), program)
-                .redirectErrorStream(true));
+        Process process = ChildProcesses
+                .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-classpath",
+                        classes + System.getProperty("path.separator") + System.getProperty("java.class.path"), program)
+                        .redirectErrorStream(true));
         try (var output = process.inputReader()) {
             List<String> lines = output.lines().toList();
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

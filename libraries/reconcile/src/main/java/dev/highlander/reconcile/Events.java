@@ -40,7 +40,8 @@ public final class Events implements AutoCloseable {
     private static final int QUEUE = 4096;
     private static final int LONGEST_MESSAGE = 1024;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
-    private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss'Z'", Locale.ROOT)
+    private static final DateTimeFormatter SECONDS = DateTimeFormatter
+            .ofPattern("yyyy-MM-dd'T'HH:mm:ss'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     private final KubernetesClient client;

@@ -170,7 +170,8 @@ class RealStoresTest {
     private static URL certificateOfAnotherHost(Path folder) throws Exception {
         Path file = folder.resolve("keys.p12");
         assertThat(
-                ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
+                ChildProcesses.start(new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
                         "-alias", "redis", "-keyalg", "EC", "-dname", "CN=elsewhere.example", "-ext", "bc=ca:true",
                         "-keystore", file.toString(),
                         "-storepass", KEY_PASSWORD)).waitFor())

@@ -391,7 +391,8 @@ class ConsoleTest {
     void aPortInUseIsReportedInOneLine() {
         assertThatThrownBy(() -> begin(console.port(), Optional.empty(), new HighlanderMetrics(false)))
                 .isInstanceOf(IOException.class)
-                .hasMessage("the console cannot listen on 127.0.0.1:%s (%s)", console.port(), SystemMessages.addressInUse());
+                .hasMessage("the console cannot listen on 127.0.0.1:%s (%s)", console.port(),
+                        SystemMessages.addressInUse());
         assertThatThrownBy(() -> begin(0, Optional.of(console.port()), new HighlanderMetrics(false)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("127.0.0.1:" + console.port() + " ");

@@ -45,7 +45,8 @@ final class ScenarioSource extends SampleSource {
     /** Adds {@code fleet/worker-0001} and so on, in no order, each with a pod. The last has failed. */
     void addWorkers(int count) {
         List<WorkloadStatusView> workers = new ArrayList<>(IntStream.rangeClosed(1, count)
-                .mapToObj(i -> new WorkloadStatusView(Kind.PROCESS, "fleet", String.format(Locale.ROOT, "worker-%04d", i), i < count,
+                .mapToObj(i -> new WorkloadStatusView(Kind.PROCESS, "fleet",
+                        String.format(Locale.ROOT, "worker-%04d", i), i < count,
                         i < count, i < count ? "Running" : "Failed", i == 77 ? 99 : 0,
                         Optional.of(now.minusSeconds(i)), "", "config.yaml", Map.of()))
                 .toList());

@@ -24,11 +24,12 @@ public final class MariaDbServer implements AutoCloseable {
         port = Ports.next();
         Path data = Files.createDirectories(folder.resolve("data/shop")).getParent();
         Path log = folder.resolve("server.log");
-        process = ChildProcesses.start(new ProcessBuilder(program.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
-                "--datadir=" + data, "--socket=" + folder.resolve("socket"), "--bind-address=127.0.0.1",
-                "--port=" + port,
-                "--skip-grant-tables", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M")
-                .redirectErrorStream(true).redirectOutput(log.toFile()));
+        process = ChildProcesses.start(
+                new ProcessBuilder(program.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
+                        "--datadir=" + data, "--socket=" + folder.resolve("socket"), "--bind-address=127.0.0.1",
+                        "--port=" + port,
+                        "--skip-grant-tables", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M")
+                        .redirectErrorStream(true).redirectOutput(log.toFile()));
         await().until(() -> !process.isAlive() || Files.readString(log).contains("ready for connections"));
         if (!process.isAlive()) {
             throw new IOException("MariaDB did not start on port " + port + ":\n" + Files.readString(log));

@@ -231,8 +231,9 @@ public final class RedisServer implements AutoCloseable {
         }
         for (String candidate : candidates()) {
             try {
-                Process trial = ChildProcesses.start(new ProcessBuilder(candidate, "--version").redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD));
+                Process trial = ChildProcesses
+                        .start(new ProcessBuilder(candidate, "--version").redirectErrorStream(true)
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
                 if (trial.waitFor(60, TimeUnit.SECONDS) && trial.exitValue() == 0) {
                     executable = Path.of(candidate);
                     return executable;

@@ -149,7 +149,8 @@ class EnvtestTest {
     private void run(String program, String... flags) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(folder.resolve("it's here").resolve(program).toString());
         builder.command().addAll(List.of(flags));
-        processes.add(ChildProcesses.start(builder.redirectErrorStream(true).redirectOutput(folder.resolve(program + ".log").toFile())));
+        processes.add(ChildProcesses
+                .start(builder.redirectErrorStream(true).redirectOutput(folder.resolve(program + ".log").toFile())));
     }
 
     private static ConditionFactory eventually() {

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Sleeper {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    private final String seconds = "86400." + ProcessHandle.current().pid() + String.format(Locale.ROOT, "%04d", COUNT.incrementAndGet());
+    private final String seconds = "86400." + ProcessHandle.current().pid()
+            + String.format(Locale.ROOT, "%04d", COUNT.incrementAndGet());
 
     private String before = "";
 

@@ -35,9 +35,10 @@ class ChunkingConformanceTest {
         this.cluster = cluster;
         client = cluster.client();
         for (int i = 0; i < COUNT; i++) {
-            client.resource(new PodTemplateBuilder().withNewMetadata().withName(String.format(Locale.ROOT, "template-%04d", i))
-                    .withNamespace("default").endMetadata().withNewTemplate().withNewSpec().addNewContainer()
-                    .withName("main").withImage("i:1").endContainer().endSpec().endTemplate().build())
+            client.resource(
+                    new PodTemplateBuilder().withNewMetadata().withName(String.format(Locale.ROOT, "template-%04d", i))
+                            .withNamespace("default").endMetadata().withNewTemplate().withNewSpec().addNewContainer()
+                            .withName("main").withImage("i:1").endContainer().endSpec().endTemplate().build())
                     .createOr(_ -> null);
         }
     }

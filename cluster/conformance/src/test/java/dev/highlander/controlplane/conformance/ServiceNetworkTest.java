@@ -67,7 +67,8 @@ class ServiceNetworkTest {
     static void start(@TempDir Path directory) throws Exception {
         Tools.require("curl");
         // Simulate a stale route left by a killed process.
-        ChildProcesses.start(new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72"))
+        ChildProcesses
+                .start(new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72"))
                 .waitFor();
         time = new SystemTime("service-network-test");
         api = TestCluster.start(CLUSTER);

@@ -88,7 +88,8 @@ public final class HistoryCheck {
     }
 
     private String told(Reign reign) {
-        return String.format(Locale.ROOT, "node %s (life %d, epoch %d, %.3f to %.3f ms)", reign.node(), reign.life(), reign.epoch(),
+        return String.format(Locale.ROOT, "node %s (life %d, epoch %d, %.3f to %.3f ms)", reign.node(), reign.life(),
+                reign.epoch(),
                 (reign.from() - began) / 1e6, (reign.until() - began) / 1e6);
     }
 

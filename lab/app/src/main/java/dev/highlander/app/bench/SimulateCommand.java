@@ -131,8 +131,10 @@ final class SimulateCommand implements Callable<Integer> {
         row(out, "schedules", results, result -> String.format(Locale.ROOT, "%,d", result.seeds()));
         row(out, "schedules/s", results, result -> String.format(Locale.ROOT, "%,.0f", result.rate()));
         row(out, "violating", results, result -> String.format(Locale.ROOT, "%,d", result.failed()));
-        row(out, "virtual hours", results, result -> String.format(Locale.ROOT, "%,.0f", result.virtualSeconds() / 3600));
-        row(out, "wall clock", results, result -> String.format(Locale.ROOT, "%.1f s", result.elapsed().toNanos() / 1e9));
+        row(out, "virtual hours", results,
+                result -> String.format(Locale.ROOT, "%,.0f", result.virtualSeconds() / 3600));
+        row(out, "wall clock", results,
+                result -> String.format(Locale.ROOT, "%.1f s", result.elapsed().toNanos() / 1e9));
         row(out, "faults injected", results, result -> String.format(Locale.ROOT, "%,d", result.tally().faults()));
         printOccurrences(results, out, Occurrence::isFault);
         out.println("what happened");

@@ -106,7 +106,8 @@ public final class Comparison {
             throws LoadException, InterruptedException {
         Duration warmUp = round == 1 ? options.warmUp() : options.warmUp().dividedBy(LATER_WARM_UP_PART);
         Measured measured = named(side, () -> work.round(warmUp));
-        progress.accept(String.format(Locale.ROOT, "%s: %s, round %d of %d: %,.0f/s, p99 %.1f ms", phase.title(), side.name(), round,
+        progress.accept(String.format(Locale.ROOT, "%s: %s, round %d of %d: %,.0f/s, p99 %.1f ms", phase.title(),
+                side.name(), round,
                 options.rounds(), measured.rate(), measured.latencies().percentile(0.99) / 1e6));
         return measured;
     }

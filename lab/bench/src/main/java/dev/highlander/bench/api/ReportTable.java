@@ -39,7 +39,8 @@ public final class ReportTable {
     private void phase(Report report, PhaseResult result) {
         figures(result.phase().title(), report.subject().name(), result.subject());
         figures("", report.peer().name(), result.peer());
-        Function<ToDoubleFunction<Figures>, String> ratio = figure -> String.format(Locale.ROOT, "%.2f", result.ratio(figure));
+        Function<ToDoubleFunction<Figures>, String> ratio = figure -> String.format(Locale.ROOT, "%.2f",
+                result.ratio(figure));
         row("", "ratio", "", ratio.apply(Figures::rate), ratio.apply(Figures::p50), ratio.apply(Figures::p90),
                 ratio.apply(Figures::p99), ratio.apply(Figures::max), ratio.apply(Figures::processorMicros),
                 verdicts(report.yardstick().aims(result)));
@@ -47,16 +48,21 @@ public final class ReportTable {
 
     private void figures(String title, String server, Figures figures) {
         row(title, server, String.format(Locale.ROOT, "%,d", figures.count()),
-                figures.rate() < 100 ? String.format(Locale.ROOT, "%,.1f", figures.rate()) : String.format(Locale.ROOT, "%,.0f", figures.rate()),
-                String.format(Locale.ROOT, "%.2f", figures.p50()), String.format(Locale.ROOT, "%.2f", figures.p90()), String.format(Locale.ROOT, "%.2f", figures.p99()),
-                String.format(Locale.ROOT, "%.1f", figures.max()), String.format(Locale.ROOT, "%,.0f", figures.processorMicros()), "");
+                figures.rate() < 100
+                        ? String.format(Locale.ROOT, "%,.1f", figures.rate())
+                        : String.format(Locale.ROOT, "%,.0f", figures.rate()),
+                String.format(Locale.ROOT, "%.2f", figures.p50()), String.format(Locale.ROOT, "%.2f", figures.p90()),
+                String.format(Locale.ROOT, "%.2f", figures.p99()),
+                String.format(Locale.ROOT, "%.1f", figures.max()),
+                String.format(Locale.ROOT, "%,.0f", figures.processorMicros()), "");
     }
 
     private static String verdicts(List<Aim> aims) {
         StringBuilder verdicts = new StringBuilder();
         for (Aim aim : aims) {
-            verdicts.append(verdicts.isEmpty() ? "  " : ", ").append(String.format(Locale.ROOT, "%s %s %.2f %s", aim.what(),
-                    aim.atLeast() ? "≥" : "≤", aim.bound(), aim.reached() ? "reached" : "MISSED"));
+            verdicts.append(verdicts.isEmpty() ? "  " : ", ")
+                    .append(String.format(Locale.ROOT, "%s %s %.2f %s", aim.what(),
+                            aim.atLeast() ? "≥" : "≤", aim.bound(), aim.reached() ? "reached" : "MISSED"));
         }
         return verdicts.toString();
     }
@@ -70,7 +76,8 @@ public final class ReportTable {
                 mebibytes(facts.residentBefore().stream().boxed().findFirst()),
                 mebibytes(facts.residentAfter().stream().boxed().findFirst())));
         for (Aim aim : facts.aims()) {
-            text.line(String.format(Locale.ROOT, "       %s %.2f%s: aim %.1f%s, %s", aim.what(), aim.found(), aim.unit(), aim.bound(),
+            text.line(String.format(Locale.ROOT, "       %s %.2f%s: aim %.1f%s, %s", aim.what(), aim.found(),
+                    aim.unit(), aim.bound(),
                     aim.unit(),
                     aim.reached() ? "reached" : "MISSED"));
         }

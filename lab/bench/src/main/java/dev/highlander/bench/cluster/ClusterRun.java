@@ -97,7 +97,8 @@ public final class ClusterRun {
                 deploy(server);
             }
             server.residentBytes().ifPresent(bytes -> rows.add(Row.of("resident",
-                    String.format(Locale.ROOT, "resident memory with %,d pods", options.total()), bytes / MEBI, "MiB")));
+                    String.format(Locale.ROOT, "resident memory with %,d pods", options.total()), bytes / MEBI,
+                    "MiB")));
             bind(server, created);
         }
         progress.accept("starting again with " + (options.total() + options.pods()) + " pods");
@@ -151,7 +152,8 @@ public final class ClusterRun {
         Duration[] took = pods(server, "bound", options.pods());
         Duration cpu = server.processorTime().orElse(Duration.ZERO).minus(before);
         double rate = options.pods() / seconds(took[0]);
-        rows.add(Row.of("bound", String.format(Locale.ROOT, "%,d more, created and bound", options.pods()), rate, "/s").atLeast(1000));
+        rows.add(Row.of("bound", String.format(Locale.ROOT, "%,d more, created and bound", options.pods()), rate, "/s")
+                .atLeast(1000));
         rows.add(Row.of("bound-ratio", "the same, compared with pods that are only created", rate / created, ""));
         rows.add(Row.of("running", "pods created, bound and running", options.pods() / seconds(took[1]), "/s"));
         rows.add(Row.of("pod-cpu", "processor time that the cluster took for each of them",
@@ -201,7 +203,8 @@ public final class ClusterRun {
         int first = options.total() - options.replicas();
         if (first > 0) {
             progress.accept("binding the first " + first + " pods");
-            rows.add(Row.of("bound-first", String.format(Locale.ROOT, "the first %,d pods after the start, created and bound", first),
+            rows.add(Row.of("bound-first",
+                    String.format(Locale.ROOT, "the first %,d pods after the start, created and bound", first),
                     first / seconds(pods(server, "first", first)[0]), "/s"));
         }
     }

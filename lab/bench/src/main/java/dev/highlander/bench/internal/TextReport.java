@@ -17,7 +17,8 @@ public final class TextReport {
     private final StringBuilder text = new StringBuilder();
 
     public TextReport(Machine machine) {
-        line(String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, %s, load %.1f before the run", machine.processors(),
+        line(String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, %s, load %.1f before the run",
+                machine.processors(),
                 machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
                 machine.system(), machine.java(), machine.load()));
     }
@@ -57,7 +58,8 @@ public final class TextReport {
 
     /** Whether a figure has stayed below its bound, to append to a row. */
     public static String verdict(Aim aim) {
-        return String.format(Locale.ROOT, "  %s < %.0f%s %s", aim.what(), aim.bound(), aim.unit(), aim.reached() ? "reached" : "MISSED");
+        return String.format(Locale.ROOT, "  %s < %.0f%s %s", aim.what(), aim.bound(), aim.unit(),
+                aim.reached() ? "reached" : "MISSED");
     }
 
     public static String whole(Optional<Double> value) {

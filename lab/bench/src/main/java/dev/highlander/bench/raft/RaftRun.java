@@ -115,7 +115,9 @@ public final class RaftRun {
         try {
             Optional<Path> cache = StartUpCache.train(plain, time);
             if (cache.isPresent()) {
-                settings.add(String.format(Locale.ROOT, "start-up cache of nodes (JEP 514): %.0f MiB, mapped, of a node that had led and followed", IdleRow.mebibytes(Files.size(cache.get()))));
+                settings.add(String.format(Locale.ROOT,
+                        "start-up cache of nodes (JEP 514): %.0f MiB, mapped, of a node that had led and followed",
+                        IdleRow.mebibytes(Files.size(cache.get()))));
                 return StartUpCache.use(plain, cache.get());
             }
             miss("start-up cache", "this JVM did not create one; the nodes run without it", false);
@@ -134,7 +136,7 @@ public final class RaftRun {
                 for (int i = 1; i <= options.runs(); i++) {
                     FailOverRun run = trial.run(restarted ? RESTARTED_BEFORE : null);
                     found.add(run);
-                    progress.accept(String.format(Locale.ROOT, "fail-over%s, run %d of %d: %.0f ms (%s)", 
+                    progress.accept(String.format(Locale.ROOT, "fail-over%s, run %d of %d: %.0f ms (%s)",
                             restarted ? " after a restart" : "", i, options.runs(), run.gap().toNanos() / 1e6,
                             parts(run)));
                 }
@@ -207,9 +209,10 @@ public final class RaftRun {
         ProcessStats.Memory memory = ProcessStats.memory(node.child().pid());
         IdleRow row = new IdleRow(role, taken.toNanos() / nanos, memory.resident(), memory.peak(), memory.threads(),
                 "%s s of writes by %s".formatted(2 * options.writing().toSeconds(), IDLE_CLIENTS));
-        progress.accept(String.format(Locale.ROOT, "idle, %s: %.2f %% of a core, %.0f MiB, at most %.0f MiB, %d threads", role,
-                row.processor() * 100, IdleRow.mebibytes(row.resident()), IdleRow.mebibytes(row.peak()),
-                row.threads()));
+        progress.accept(
+                String.format(Locale.ROOT, "idle, %s: %.2f %% of a core, %.0f MiB, at most %.0f MiB, %d threads", role,
+                        row.processor() * 100, IdleRow.mebibytes(row.resident()), IdleRow.mebibytes(row.peak()),
+                        row.threads()));
         return row;
     }
 
@@ -262,7 +265,8 @@ public final class RaftRun {
     private void add(WriteRow row) {
         writes.add(row);
         progress.accept(
-                String.format(Locale.ROOT, "writes, %s, %s, %s, %s, %d clients, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms", row.system(),
+                String.format(Locale.ROOT, "writes, %s, %s, %s, %s, %d clients, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms",
+                        row.system(),
                         row.storage(), row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.state(),
                         row.figures().perSecond(),
                         row.figures().p50() / 1e6, row.figures().p99() / 1e6));

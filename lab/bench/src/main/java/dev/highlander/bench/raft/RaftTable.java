@@ -51,7 +51,8 @@ public final class RaftTable {
         text.line("%-36s %5s %7s %7s %7s   %9s %8s %9s %6s".formatted("what", "runs", "p50", "p99", "max", "detection",
                 "election", "readiness", "terms+"));
         for (FailOverRow row : report.failOvers()) {
-            text.line(String.format(Locale.ROOT, "%-36s %5d %7s %7s %7s   %9s %8s %9s %6d%s", row.title(), row.runs().size(),
+            text.line(String.format(Locale.ROOT, "%-36s %5d %7s %7s %7s   %9s %8s %9s %6d%s", row.title(),
+                    row.runs().size(),
                     whole(row.gap(0.5)), whole(row.gap(0.99)), whole(row.gap(1)),
                     whole(row.part(FailOverRun::detection, 0.5)), whole(row.part(FailOverRun::election, 0.5)),
                     whole(row.part(FailOverRun::readiness, 0.5)), row.furtherTerms(), verdicts(row.aims())));
@@ -65,7 +66,8 @@ public final class RaftTable {
                 "Planned transfer: from the last write accepted by the old leader to the first by the next, in milliseconds");
         text.line("%5s %7s %7s %7s %7s".formatted("runs", "p50", "p99", "max", "failed"));
         for (TransferRow row : report.transfers()) {
-            text.line(String.format(Locale.ROOT, "%5d %7s %7s %7s %7d%s", row.gaps().size(), tenths(row.gap(0.5)), tenths(row.gap(0.99)),
+            text.line(String.format(Locale.ROOT, "%5d %7s %7s %7s %7d%s", row.gaps().size(), tenths(row.gap(0.5)),
+                    tenths(row.gap(0.99)),
                     tenths(row.gap(1)), row.failed(), verdicts(row.aims())));
         }
         text.line("failed: transfers that did not reach their target, and were retried");
@@ -86,13 +88,17 @@ public final class RaftTable {
     }
 
     private void writes(RaftReport report) {
-        text.line(String.format(Locale.ROOT, "Replicated writes of %d bytes, acknowledged by a quorum; %.0f s each, after an equal warm-up", report.options().valueBytes(), report.options().writing().toMillis() / 1e3));
-        text.line(String.format(Locale.ROOT, "Cold rows come first on new processes; warm rows follow %,d more writes", report.options().warmUpWrites()));
+        text.line(String.format(Locale.ROOT,
+                "Replicated writes of %d bytes, acknowledged by a quorum; %.0f s each, after an equal warm-up",
+                report.options().valueBytes(), report.options().writing().toMillis() / 1e3));
+        text.line(String.format(Locale.ROOT, "Cold rows come first on new processes; warm rows follow %,d more writes",
+                report.options().warmUpWrites()));
         text.line("%-16s %-8s %-6s %-27s %7s %-5s %10s %9s %9s %9s %7s".formatted("what", "log", "link", "clients are",
                 "clients",
                 "state", "writes/s", "p50 ms", "p99 ms", "max ms", "failed"));
         for (WriteRow row : report.writes()) {
-            text.line(String.format(Locale.ROOT, "%-16s %-8s %-6s %-27s %7d %-5s %,10.0f %9.2f %9.2f %9.1f %7d", row.system(),
+            text.line(String.format(Locale.ROOT, "%-16s %-8s %-6s %-27s %7d %-5s %,10.0f %9.2f %9.2f %9.1f %7d",
+                    row.system(),
                     row.storage(),
                     row.tls() ? "TLS" : "plain", row.through(), row.clients(), row.state(), row.figures().perSecond(),
                     row.figures().p50() / 1e6, row.figures().p99() / 1e6, row.figures().max() / 1e6,

@@ -41,7 +41,8 @@ final class DecisionTrial {
         String among = String.format(java.util.Locale.ROOT, " among %,d workers", workers);
         return List.of(
                 Row.of("look-up", "from an object to the name of its owner," + among, lookUp(), "ns").atMost(100),
-                Row.of("health", String.format(Locale.ROOT, "judging the heartbeats of %,d workers", workers), health() / 1e6, "ms")
+                Row.of("health", String.format(Locale.ROOT, "judging the heartbeats of %,d workers", workers),
+                        health() / 1e6, "ms")
                         .atMost(100),
                 Row.of("decision", "deciding what moves when one joins," + among, decision() / 1e6, "ms").atMost(5000));
     }

@@ -66,7 +66,8 @@ final class ManagerTrial {
                             .atLeast(2000),
                     Row.of("operation-cpu", "processor time for each, API server included", median(cpu), "µs"),
                     Row.of("manager-heap",
-                            String.format(Locale.ROOT, "heap of the manager for %,d workers with %,d keys, which it does not hold", 
+                            String.format(Locale.ROOT,
+                                    "heap of the manager for %,d workers with %,d keys, which it does not hold",
                                     workers, keys),
                             Math.max(0, heap), "MiB").atMost(512));
         }

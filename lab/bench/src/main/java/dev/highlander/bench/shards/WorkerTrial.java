@@ -197,7 +197,9 @@ final class WorkerTrial {
                         () -> one.done.get() + two.done.get() >= expected);
                 long over = Math.max(one.last.get(), two.last.get()) - lastSeen.get() - LEASE.toNanos();
                 return Row.of("crash",
-                        String.format(Locale.ROOT, "a worker is gone: %,d keys processed elsewhere, beyond the %d s until it is known", expected, LEASE.toSeconds()),
+                        String.format(Locale.ROOT,
+                                "a worker is gone: %,d keys processed elsewhere, beyond the %d s until it is known",
+                                expected, LEASE.toSeconds()),
                         over / 1e6, "ms").atMost(200);
             } finally {
                 three.worker.close();

@@ -39,18 +39,22 @@ public record StoreReport(Instant began, Duration elapsed, Machine machine, Stor
     /** Formats the report as a text table, ending with a line break. */
     public String table() {
         StringBuilder text = new StringBuilder();
-        text.append(String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, %s, files on %s, load %.1f before the run%n", 
-                machine.processors(),
-                machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
-                machine.system(), machine.java(), machine.disk(), machine.load()));
         text.append(
-                String.format(Locale.ROOT, "Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n", options.valueBytes(), options.length().toMillis() / 1e3));
+                String.format(Locale.ROOT, "%d processors%s, %.0f GiB, %s, %s, files on %s, load %.1f before the run%n",
+                        machine.processors(),
+                        machine.model().isEmpty() ? "" : " (" + machine.model() + ")", machine.memory() / GIBI,
+                        machine.system(), machine.java(), machine.disk(), machine.load()));
+        text.append(
+                String.format(Locale.ROOT,
+                        "Values of %d bytes, durable before they are acknowledged; %.1f s per row, after an equal warm-up%n%n",
+                        options.valueBytes(), options.length().toMillis() / 1e3));
         text.append("%-8s %-30s %7s %10s %9s %9s %9s %7s%n".formatted("what", "store", "clients", "ops/s", "p50 ms",
                 "p99 ms", "max ms", "failed"));
         for (String what : StoreExercise.kinds()) {
             for (StoreRow row : rows) {
                 if (row.what().equals(what)) {
-                    text.append(String.format(Locale.ROOT, "%-8s %-30s %7d %,10.0f %9.2f %9.2f %9.1f %7d%n", what, row.store(),
+                    text.append(String.format(Locale.ROOT, "%-8s %-30s %7d %,10.0f %9.2f %9.2f %9.1f %7d%n", what,
+                            row.store(),
                             row.clients(), row.figures().perSecond(), row.figures().p50() / 1e6,
                             row.figures().p99() / 1e6, row.figures().max() / 1e6, row.figures().failed()));
                 }

@@ -115,7 +115,8 @@ public final class StoreRun {
     private void found(String name, String what, int clients, WriteLoad.Figures figures) {
         rows.add(new StoreRow(name, what, clients, figures));
         progress.accept(
-                String.format(Locale.ROOT, "%s: %s with %d clients: %,.0f/s, p50 %.2f ms", name, what, clients, figures.perSecond(),
+                String.format(Locale.ROOT, "%s: %s with %d clients: %,.0f/s, p50 %.2f ms", name, what, clients,
+                        figures.perSecond(),
                         figures.p50() / 1e6));
     }
 

@@ -105,7 +105,8 @@ final class Workloads implements AutoCloseable {
 
     private Map<String, ObjectNode> specs(WorkloadKind kind, String origin) {
         Map<String, ObjectNode> specs = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> entry : Inventory.yaml(String.format(Locale.ROOT, SPECS, health.getAddress().getPort()))
+        for (Map.Entry<String, JsonNode> entry : Inventory
+                .yaml(String.format(Locale.ROOT, SPECS, health.getAddress().getPort()))
                 .path(kind.configList()).properties()) {
             String name = origin + "-" + entry.getKey();
             ObjectNode spec = ((ObjectNode) entry.getValue()).put("image", "busybox");

@@ -29,7 +29,8 @@ public record CampaignResult(long seeds, List<SimulationResult> failures, long f
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%,d schedules, %,d violating, %,.0f virtual hours in %.1f s (%,.0f schedules/s); %s",
+        return String.format(Locale.ROOT,
+                "%,d schedules, %,d violating, %,.0f virtual hours in %.1f s (%,.0f schedules/s); %s",
                 seeds, failed,
                 virtualSeconds / 3600, elapsed.toNanos() / 1e9, rate(), tally);
     }

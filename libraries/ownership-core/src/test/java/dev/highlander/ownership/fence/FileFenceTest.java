@@ -143,8 +143,9 @@ class FileFenceTest extends FenceContract {
                             }
                         }
                         """);
-        Process other = ChildProcesses.start(new ProcessBuilder(java.toString(), program.toString(), file() + ".lock", file().toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT));
+        Process other = ChildProcesses
+                .start(new ProcessBuilder(java.toString(), program.toString(), file() + ".lock", file().toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT));
         try (var output = other.inputReader(); var input = other.outputWriter()) {
             assertThat(output.readLine()).isEqualTo("locked");
             CompletionStage<Fence.Answer> raising = fence().raise(LEASE, holder("bob"), new Epoch(5));

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class LeaseTimes {
     /** With a TTL below this, renewals come about once a second or faster, and client-go cannot tell them apart. */
     private static final Duration SHORT = Duration.ofSeconds(4);
-    private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+    private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter
+            .ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     private LeaseTimes() {}

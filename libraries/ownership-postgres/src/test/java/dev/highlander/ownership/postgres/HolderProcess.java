@@ -23,10 +23,11 @@ final class HolderProcess implements AutoCloseable {
 
     /** Starts the process and waits until it is the owner. */
     static HolderProcess start(String url, String lease, Duration ttl) throws IOException {
-        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp", System.getProperty("java.class.path"),
-                HolderProcess.class.getName(), url, lease, ttl.toString())
-                .redirectError(ProcessBuilder.Redirect.INHERIT));
+        Process process = ChildProcesses
+                .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-Xmx128m", "-cp", System.getProperty("java.class.path"),
+                        HolderProcess.class.getName(), url, lease, ttl.toString())
+                        .redirectError(ProcessBuilder.Redirect.INHERIT));
         BufferedReader said = new BufferedReader(
                 new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
         for (String line = said.readLine(); line != null; line = said.readLine()) {

@@ -39,10 +39,11 @@ class StalledGroupTest {
     @Test
     void aLeaderIsElectedAndKeepsItsLease(@TempDir Path folder) throws Exception {
         Path log = folder.resolve("output");
-        Process nodes = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-classpath", System.getProperty("java.class.path"),
-                StalledGroupTest.class.getName(), folder.toString()).redirectErrorStream(true)
-                .redirectOutput(log.toFile()));
+        Process nodes = ChildProcesses
+                .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-classpath", System.getProperty("java.class.path"),
+                        StalledGroupTest.class.getName(), folder.toString()).redirectErrorStream(true)
+                        .redirectOutput(log.toFile()));
         try {
             TestGroup.await("an owner", () -> Files.readString(log).contains("event=gained") ? true : null);
             int owned = 0;
@@ -63,7 +64,9 @@ class StalledGroupTest {
     }
 
     private static void signal(Process process, String signal, Duration thenWait) throws Exception {
-        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())).waitFor()).isZero();
+        assertThat(
+                ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())).waitFor())
+                .isZero();
         Thread.sleep(thenWait);
     }
 }

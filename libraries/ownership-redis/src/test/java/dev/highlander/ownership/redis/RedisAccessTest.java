@@ -285,7 +285,8 @@ class RedisAccessTest {
     /** One that signs itself, and so is its own authority. */
     private void makeCertificate(Path certificate, Path key, String name) throws Exception {
         Path store = folder.resolve("keys.p12");
-        Process keytool = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        Process keytool = ChildProcesses.start(new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair", "-alias", "redis", "-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=redis",
                 "-ext", "san=" + name, "-ext", "bc=ca:true", "-validity", "2", "-storetype", "PKCS12", "-keystore",
                 store.toString(), "-storepass", "changeit").redirectErrorStream(true)

@@ -118,8 +118,9 @@ final class ExplainCommand extends ClusterCommand {
                 ? found.name()
                 : found.name() + ", keyed by " + StrategyNames.spec(division).keyBy() + " " + found.text());
         line("config", explanation.config());
-        line("position", String.format(Locale.ROOT, "%,d, in slot %,d of %,d", explanation.position(), explanation.slot(),
-                SlotSet.SLOTS));
+        line("position",
+                String.format(Locale.ROOT, "%,d, in slot %,d of %,d", explanation.position(), explanation.slot(),
+                        SlotSet.SLOTS));
         String owner = explanation.owner();
         line("owner", owner.isEmpty()
                 ? "none at the moment"

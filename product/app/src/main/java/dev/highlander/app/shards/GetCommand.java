@@ -161,14 +161,17 @@ final class GetCommand extends ClusterCommand {
     private static List<String> config(DivisionView division) {
         long acting = division.shards().stream().filter(shard -> !shard.holder().isEmpty()).count();
         return List.of(division.name(), dash(division.strategy()), acting + "/" + division.wanted(),
-                percent(division.load()), String.format(Locale.ROOT, "%,d", division.keys()), Integer.toString(division.moves().size()),
+                percent(division.load()), String.format(Locale.ROOT, "%,d", division.keys()),
+                Integer.toString(division.moves().size()),
                 division.peakToMean() == 0 ? "-" : String.format(Locale.ROOT, "%.2f", division.peakToMean()),
-                division.state(), String.format(Locale.ROOT, "%,d", division.shards().stream().mapToLong(Shard::deadLetterCount).sum()));
+                division.state(),
+                String.format(Locale.ROOT, "%,d", division.shards().stream().mapToLong(Shard::deadLetterCount).sum()));
     }
 
     private List<String> shard(Shard shard, Instant now) {
         List<String> cells = new ArrayList<>(List.of(shard.name(), shard.state(), dash(shard.holder()),
-                String.format(Locale.ROOT, "%.1f %%", 100 * shard.share()), String.format(Locale.ROOT, "%,d", shard.keys()),
+                String.format(Locale.ROOT, "%.1f %%", 100 * shard.share()),
+                String.format(Locale.ROOT, "%,d", shard.keys()),
                 percent(shard.load()), Integer.toString(shard.queued()),
                 shard.heartbeat().map(at -> Ages.since(at.toString(), now)).orElse("-")));
         if (output.form() == OutputOptions.Form.wide) {

@@ -118,7 +118,8 @@ final class PlanCommand extends ClusterCommand {
             Table table = new Table(head);
             for (Plan.Move move : plan.moves()) {
                 List<String> row = new ArrayList<>(List.of(move.from().isEmpty() ? "-" : move.from(), move.to(),
-                        String.format(Locale.ROOT, "%,d", move.slots().size()), percent(move.slots().size()), keys(division, move),
+                        String.format(Locale.ROOT, "%,d", move.slots().size()), percent(move.slots().size()),
+                        keys(division, move),
                         move.why()));
                 if (wide) {
                     row.add(spans(DivisionViews.spans(move.slots().ranges())));
@@ -136,8 +137,9 @@ final class PlanCommand extends ClusterCommand {
         int slots = division.held(move.from()).size();
         return slots == 0
                 ? "-"
-                : String.format(Locale.ROOT, "%,d", division.shard(move.from()).map(shard -> shard.statusOrSilent().keys()).orElse(0)
-                        * (long) move.slots().size() / slots);
+                : String.format(Locale.ROOT, "%,d",
+                        division.shard(move.from()).map(shard -> shard.statusOrSilent().keys()).orElse(0)
+                                * (long) move.slots().size() / slots);
     }
 
     private static String percent(int slots) {

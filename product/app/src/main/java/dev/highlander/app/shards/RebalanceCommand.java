@@ -70,7 +70,7 @@ final class RebalanceCommand extends ClusterCommand {
         boolean done = moving == 0 && plan.moves().isEmpty();
         return new Progress.State(done
                 ? division.fullName() + ": everything is where " + plan.strategy() + " wants it"
-                : String.format(Locale.ROOT, "%s: %.1f %% of the ring has yet to move, %d shards are moving keys", 
+                : String.format(Locale.ROOT, "%s: %.1f %% of the ring has yet to move, %d shards are moving keys",
                         division.fullName(), 100.0 * plan.moved() / SlotSet.SLOTS, moving),
                 done);
     }

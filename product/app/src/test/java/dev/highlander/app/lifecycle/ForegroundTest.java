@@ -59,10 +59,11 @@ class ForegroundTest {
     @CsvSource({"HANGS, 1, starting", "WAITS, 1, starting closed", "FINISHES_LATE, 0, starting stopped closed"})
     void sigtermEndsAnyStart(Start start, int exitCode, String steps, @TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
-        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-cp", System.getProperty("java.class.path"),
-                Start.class.getName(), start.name()).redirectOutput(output.toFile())
-                .redirectError(ProcessBuilder.Redirect.DISCARD));
+        Process process = ChildProcesses
+                .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-cp", System.getProperty("java.class.path"),
+                        Start.class.getName(), start.name()).redirectOutput(output.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD));
         try {
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.readString(output).contains("starting"));
 

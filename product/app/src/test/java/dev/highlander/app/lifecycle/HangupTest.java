@@ -23,7 +23,8 @@ class HangupTest {
         AtomicInteger reloads = new AtomicInteger();
         Hangup.reloads(reloads::incrementAndGet);
         for (int time = 1; time <= 2; time++) {
-            Process kill = ChildProcesses.start(new ProcessBuilder("kill", "-HUP", Long.toString(ProcessHandle.current().pid())));
+            Process kill = ChildProcesses
+                    .start(new ProcessBuilder("kill", "-HUP", Long.toString(ProcessHandle.current().pid())));
             assertThat(kill.waitFor()).isZero();
             int expected = time;
             await().until(() -> reloads.get() == expected);

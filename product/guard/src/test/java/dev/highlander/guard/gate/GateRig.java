@@ -154,7 +154,8 @@ final class GateRig implements AutoCloseable {
     }
 
     static void signal(long pid, String name) throws IOException, InterruptedException {
-        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)).waitFor()).isZero();
+        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid)).waitFor())
+                .isZero();
     }
 
     @SafeVarargs

@@ -24,8 +24,9 @@ class SanitizedGateTest extends GateContract {
 
     @BeforeAll
     static void build() throws Exception {
-        Process compiler = ChildProcesses.start(new ProcessBuilder("sh", "src/main/c/build.sh", BUILD.toString(), "--sanitize")
-                .redirectErrorStream(true));
+        Process compiler = ChildProcesses
+                .start(new ProcessBuilder("sh", "src/main/c/build.sh", BUILD.toString(), "--sanitize")
+                        .redirectErrorStream(true));
         assertThat(compiler.getInputStream()).isEmpty();
         assertThat(compiler.waitFor()).isZero();
     }

@@ -140,6 +140,7 @@ class StaticGateTest extends GateContract {
     }
 
     private void assumeRoot() throws Exception {
-        assumeTrue(ChildProcesses.start(new ProcessBuilder(words(AS_PID_1, List.of("true")))).waitFor() == 0, "needs root");
+        assumeTrue(ChildProcesses.start(new ProcessBuilder(words(AS_PID_1, List.of("true")))).waitFor() == 0,
+                "needs root");
     }
 }

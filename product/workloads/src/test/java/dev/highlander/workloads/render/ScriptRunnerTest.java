@@ -114,7 +114,8 @@ class ScriptRunnerTest {
         Process container = start("echo starting", "/bin/sh program", ": >went-on");
         await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("started")));
 
-        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + container.pid())).waitFor())
+        assertThat(ChildProcesses.start(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + container.pid()))
+                .waitFor())
                 .isZero();
 
         assertThat(container.waitFor()).isEqualTo(143);
@@ -164,8 +165,10 @@ class ScriptRunnerTest {
         // The JVM blocks SIGQUIT, and the build may have been started in the background.
         List<String> runtime = List.of("env", "--default-signal=INT,QUIT",
                 "PATH=" + folder + ":" + System.getenv("PATH"));
-        return ChildProcesses.start(new ProcessBuilder(Stream.of(runtime, main.getCommand(), main.getArgs()).flatMap(List::stream)
-                .map(word -> word.replace("$$", "$")).toList())
-                .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile()));
+        return ChildProcesses
+                .start(new ProcessBuilder(Stream.of(runtime, main.getCommand(), main.getArgs()).flatMap(List::stream)
+                        .map(word -> word.replace("$$", "$")).toList())
+                        .directory(folder.toFile()).redirectErrorStream(true)
+                        .redirectOutput(folder.resolve("log").toFile()));
     }
 }

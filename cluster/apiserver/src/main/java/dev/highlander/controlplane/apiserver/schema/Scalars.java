@@ -14,8 +14,10 @@ final class Scalars {
     /** The format of MicroTime. The OpenAPI definitions use {@code date-time} for both Time and MicroTime. */
     static final String MICRO_TIME = "micro-time";
 
-    private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT);
-    private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss'Z'", Locale.ROOT);
+    private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'",
+            Locale.ROOT);
+    private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss'Z'",
+            Locale.ROOT);
 
     private static final Pattern WITH_MICROS = Pattern.compile(".{19}\\.\\d{6}\\D.*");
 

@@ -50,7 +50,8 @@ class ComponentStatusesTest {
     private void lease(String name, Instant renewed) throws IOException {
         server.ask(ADMIN, "POST", LEASES, "{'metadata':{'name':'" + name + "'},'spec':{'holderIdentity':'a',"
                 + "'leaseDurationSeconds':15,'renewTime':'"
-                + DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT).format(renewed.atOffset(ZoneOffset.UTC))
+                + DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
+                        .format(renewed.atOffset(ZoneOffset.UTC))
                 + "'}}", 201);
     }
 

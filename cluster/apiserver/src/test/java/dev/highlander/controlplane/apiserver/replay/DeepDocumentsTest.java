@@ -33,9 +33,11 @@ public class DeepDocumentsTest {
     @ValueSource(strings = {"-Xint", "-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=3", "-XX:+TieredCompilation"})
     void everyVerbCopesWithThem(String mode, @TempDir Path folder) throws Exception {
         Path output = folder.resolve("output");
-        Process process = ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), mode,
-                "-Xbatch", "-Xss384k", "-cp", System.getProperty("java.class.path"), DeepDocumentsTest.class.getName())
-                .redirectErrorStream(true).redirectOutput(output.toFile()));
+        Process process = ChildProcesses
+                .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), mode,
+                        "-Xbatch", "-Xss384k", "-cp", System.getProperty("java.class.path"),
+                        DeepDocumentsTest.class.getName())
+                        .redirectErrorStream(true).redirectOutput(output.toFile()));
         try {
             int status = process.waitFor();
             assertThat(status).as(Files.readString(output)).isZero();

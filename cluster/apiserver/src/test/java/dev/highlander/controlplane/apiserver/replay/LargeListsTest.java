@@ -28,7 +28,8 @@ class LargeListsTest {
 
     private void make(int maps) throws IOException {
         for (int i = 0; i < maps; i++) {
-            String body = String.format(Locale.ROOT, "{\"metadata\":{\"name\":\"m-%03d\"},\"data\":{\"k\":\"%s\"}}", i, PADDING);
+            String body = String.format(Locale.ROOT, "{\"metadata\":{\"name\":\"m-%03d\"},\"data\":{\"k\":\"%s\"}}", i,
+                    PADDING);
             assertThat(server.ask("POST", MAPS, "application/json", "application/json",
                     body.getBytes(StandardCharsets.UTF_8)).status()).isEqualTo(201);
         }

@@ -45,7 +45,8 @@ final class FleetNodes implements Reconciler<String> {
     private static final Duration CHANGED = Duration.ofMillis(50);
     private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
     private static final String NODES = "/api/v1/nodes";
-    private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
+    private static final DateTimeFormatter MICROS = DateTimeFormatter
+            .ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
     private static final List<List<String>> CONDITIONS = List.of(
             List.of("MemoryPressure", "False", "KubeletHasSufficientMemory",

@@ -18,7 +18,8 @@ final class LogEntry {
     /** The length of the header in bytes, which is the offset of the text. */
     static final int HEAD_LENGTH = TIME_LENGTH + " stdout F ".length();
 
-    private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
+    private static final DateTimeFormatter FORM = DateTimeFormatter
+            .ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
     private LogEntry() {}

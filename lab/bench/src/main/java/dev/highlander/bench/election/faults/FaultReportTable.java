@@ -47,8 +47,10 @@ public final class FaultReportTable {
             return;
         }
         Checker.Tally tally = row.tally();
-        row(row.fault().title(), row.store(), String.format(Locale.ROOT, "%,d", row.runs().size()), String.format(Locale.ROOT, "%,d", tally.effects()),
-                String.format(Locale.ROOT, "%,d", tally.doubles()), String.format(Locale.ROOT, "%,d", tally.stale()), millis(row.gap(0.5)),
+        row(row.fault().title(), row.store(), String.format(Locale.ROOT, "%,d", row.runs().size()),
+                String.format(Locale.ROOT, "%,d", tally.effects()),
+                String.format(Locale.ROOT, "%,d", tally.doubles()), String.format(Locale.ROOT, "%,d", tally.stale()),
+                millis(row.gap(0.5)),
                 millis(row.gap(0.99)),
                 millis(row.gap(1)),
                 String.format(Locale.ROOT, "%,d", tally.changes()),

@@ -131,8 +131,10 @@ public final class FaultSuite {
     }
 
     private String summary(String title, int number, FaultRun run) {
-        return String.format(Locale.ROOT, "%s, run %d of %d: %s, %,d double, %,d stale refused%s", title, number, options.runs(),
-                run.gap().map(gap -> String.format(Locale.ROOT, "no writes for %,d ms", gap.toMillis())).orElse("writes did not resume"),
+        return String.format(Locale.ROOT, "%s, run %d of %d: %s, %,d double, %,d stale refused%s", title, number,
+                options.runs(),
+                run.gap().map(gap -> String.format(Locale.ROOT, "no writes for %,d ms", gap.toMillis()))
+                        .orElse("writes did not resume"),
                 run.tally().doubles(), run.tally().stale(), run.reachedOutcome() ? "" : ", OUTCOME MISSED");
     }
 }

@@ -68,7 +68,8 @@ final class CostTrial {
                 samples.add(sample(holder, meter));
             }
             CostRow row = row(count, samples, note);
-            progress.accept(String.format(Locale.ROOT, "%s: %,d leases, %.1f %% of a core", server, row.held(), row.processor() * 100));
+            progress.accept(String.format(Locale.ROOT, "%s: %,d leases, %.1f %% of a core", server, row.held(),
+                    row.processor() * 100));
             if (release) {
                 holder.end();
             }

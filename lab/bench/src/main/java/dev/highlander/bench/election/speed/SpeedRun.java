@@ -158,7 +158,8 @@ public final class SpeedRun {
                 options.rounds());
         latencies.addAll(rows);
         rows.forEach(row -> progress
-                .accept(String.format(Locale.ROOT, "%s: %s, p50 %.2f ms, p99 %.2f ms", server, row.step(), row.p50(), row.p99())));
+                .accept(String.format(Locale.ROOT, "%s: %s, p50 %.2f ms, p99 %.2f ms", server, row.step(), row.p50(),
+                        row.p99())));
     }
 
     /** The exclusive upper limit on the number of leases measured on a store. */
@@ -275,7 +276,8 @@ public final class SpeedRun {
         return runs.isEmpty()
                 ? "nothing"
                 : runs.stream().flatMap(run -> run.idle().stream())
-                        .map(gap -> String.format(Locale.ROOT, "%.0f", gap.toNanos() / 1e6)).toList() + " ms without an effect";
+                        .map(gap -> String.format(Locale.ROOT, "%.0f", gap.toNanos() / 1e6)).toList()
+                        + " ms without an effect";
     }
 
     /** One measurement. */

@@ -45,7 +45,8 @@ public final class SpeedTable {
                 .formatted(report.options().rounds()));
         text.line("%-24s %-10s %10s %9s %9s %9s".formatted("store", "step", "steps", "p50 ms", "p99 ms", "max ms"));
         for (LatencyRow row : report.latencies()) {
-            text.line(String.format(Locale.ROOT, "%-24s %-10s %,10d %9.3f %9.3f %9.2f", row.store(), row.step(), row.count(), row.p50(),
+            text.line(String.format(Locale.ROOT, "%-24s %-10s %,10d %9.3f %9.3f %9.2f", row.store(), row.step(),
+                    row.count(), row.p50(),
                     row.p99(), row.max()));
         }
         text.line("");
@@ -64,7 +65,8 @@ public final class SpeedTable {
                 "to new99", "idle p50",
                 "idle p99", "idle max", "double"));
         for (GapRow row : report.gaps()) {
-            text.line(String.format(Locale.ROOT, "%-24s %-20s %-16s %5d %9s %9s %9s %9s %9s %7d%s", row.part().title(), row.store(),
+            text.line(String.format(Locale.ROOT, "%-24s %-20s %-16s %5d %9s %9s %9s %9s %9s %7d%s", row.part().title(),
+                    row.store(),
                     row.library(),
                     row.runs().size(), tenths(row.takeOver(0.5)), tenths(row.takeOver(0.99)), tenths(row.idle(0.5)),
                     tenths(row.idle(0.99)), tenths(row.idle(1)), row.doubles(), remarks(row)));
@@ -82,7 +84,8 @@ public final class SpeedTable {
             report.gaps().stream()
                     .filter(row -> row.ours() && row.part() == peer.part() && row.store().equals(peer.store()))
                     .findFirst().ifPresent(ours -> ratio(peer, ours).ifPresent(ratio -> text.line(
-                            String.format(Locale.ROOT, "%s, %s: %s takes %.1f times as long as Highlander to reach a new owner (p50)", 
+                            String.format(Locale.ROOT,
+                                    "%s, %s: %s takes %.1f times as long as Highlander to reach a new owner (p50)",
                                     peer.part().title(),
                                     peer.store(), peer.library(), ratio))));
         }
@@ -105,7 +108,8 @@ public final class SpeedTable {
     }
 
     private void costs(SpeedReport report) {
-        text.line(String.format(Locale.ROOT, "One process that holds leases; medians of %d rounds of %.0f s", report.options().rounds(),
+        text.line(String.format(Locale.ROOT, "One process that holds leases; medians of %d rounds of %.0f s",
+                report.options().rounds(),
                 report.options().window().toMillis() / 1e3));
         text.line("batches: counted by the process; requests and operations: counted by the store");
         text.line(
@@ -113,7 +117,8 @@ public final class SpeedTable {
                         "requests/s",
                         "operations/s", "changes"));
         for (CostRow row : report.costs()) {
-            text.line(String.format(Locale.ROOT, "%-24s %,9d %,9d %11.2f %10.1f %11s %13s %8d%s", row.store(), row.wanted(), row.held(),
+            text.line(String.format(Locale.ROOT, "%-24s %,9d %,9d %11.2f %10.1f %11s %13s %8d%s", row.store(),
+                    row.wanted(), row.held(),
                     row.processor() * 100, row.batches(), tenths(row.requests()), tenths(row.operations()),
                     row.changes(),
                     row.aim().map(TextReport::verdict).orElse("")

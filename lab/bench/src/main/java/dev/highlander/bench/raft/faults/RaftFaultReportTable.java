@@ -46,8 +46,10 @@ public final class RaftFaultReportTable {
             cells(row.fault().title(), "0", "", "", "", "", "", "", "", remark);
             return;
         }
-        cells(row.fault().title(), String.format(Locale.ROOT, "%,d", row.runs().size()), String.format(Locale.ROOT, "%,d", row.operations()),
-                String.format(Locale.ROOT, "%,d", row.unknown()), String.format(Locale.ROOT, "%,d", row.violations()), millis(row.withoutWrites(0.5)),
+        cells(row.fault().title(), String.format(Locale.ROOT, "%,d", row.runs().size()),
+                String.format(Locale.ROOT, "%,d", row.operations()),
+                String.format(Locale.ROOT, "%,d", row.unknown()), String.format(Locale.ROOT, "%,d", row.violations()),
+                millis(row.withoutWrites(0.5)),
                 millis(row.withoutWrites(1)), millis(row.withoutOwner(0.5)), millis(row.withoutOwner(1)), remark);
     }
 

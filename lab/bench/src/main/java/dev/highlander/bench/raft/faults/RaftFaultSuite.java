@@ -91,9 +91,11 @@ public final class RaftFaultSuite {
     }
 
     private String summary(RaftFault fault, int number, RaftFaultRun run) {
-        return String.format(Locale.ROOT, "%s, run %d of %d: %,d operations, %,d unknown, %,d violations, no write for %,d ms, no owner for %,d ms%s%s", fault.title(), number, options.runs(), run.operations(), run.unknown(),
-                        run.violations().size(), run.withoutWrites().toMillis(), run.withoutOwner().toMillis(),
-                        run.reached() ? "" : ", " + fault.outcome().missed(),
-                        run.goesOn() ? "" : ", " + RaftFault.Outcome.GOES_ON.missed());
+        return String.format(Locale.ROOT,
+                "%s, run %d of %d: %,d operations, %,d unknown, %,d violations, no write for %,d ms, no owner for %,d ms%s%s",
+                fault.title(), number, options.runs(), run.operations(), run.unknown(),
+                run.violations().size(), run.withoutWrites().toMillis(), run.withoutOwner().toMillis(),
+                run.reached() ? "" : ", " + fault.outcome().missed(),
+                run.goesOn() ? "" : ", " + RaftFault.Outcome.GOES_ON.missed());
     }
 }

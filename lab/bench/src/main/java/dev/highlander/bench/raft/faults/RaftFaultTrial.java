@@ -249,7 +249,8 @@ final class RaftFaultTrial {
         long began = time.nanos();
         group.disk(leader).orElseThrow().stall();
         boolean taken = takenOver(began, leader, load);
-        how = String.format(Locale.ROOT, "frozen for %.1f lease TTLs, until the takeover", (double) time.since(began).toNanos() / group.lease().toNanos());
+        how = String.format(Locale.ROOT, "frozen for %.1f lease TTLs, until the takeover",
+                (double) time.since(began).toNanos() / group.lease().toNanos());
         return taken;
     }
 

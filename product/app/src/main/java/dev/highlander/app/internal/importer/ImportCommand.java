@@ -144,7 +144,8 @@ public final class ImportCommand implements Callable<Integer> {
         if (System.out.checkError()) {
             throw new UserError("the result cannot be written to standard output; check that the disk has room");
         }
-        err.printf(Locale.ROOT, "Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(), jobs.leftOut(),
+        err.printf(Locale.ROOT, "Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(),
+                jobs.leftOut(),
                 advice(manifests, form) + (jobs.notifiesOfOutput() ? RECEIVER : ""));
         return jobs.leftOut() == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }

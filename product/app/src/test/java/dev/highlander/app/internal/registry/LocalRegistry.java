@@ -34,12 +34,14 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
 
     /** Also writes {@code tls.crt} and {@code tls.key}. */
     static LocalRegistry open(Path folder) throws Exception {
-        assertThat(ChildProcesses.start(new ProcessBuilder("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                "-nodes",
-                "-subj", "/CN=registry", "-addext", "subjectAltName=IP:127.0.0.1,DNS:registry.test", "-keyout",
-                "tls.key", "-out",
-                "tls.crt")
-                .directory(folder.toFile())).waitFor()).isZero();
+        assertThat(ChildProcesses.start(
+                new ProcessBuilder("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                        "-nodes",
+                        "-subj", "/CN=registry", "-addext", "subjectAltName=IP:127.0.0.1,DNS:registry.test", "-keyout",
+                        "tls.key", "-out",
+                        "tls.crt")
+                        .directory(folder.toFile()))
+                .waitFor()).isZero();
         return start(folder, "", "");
     }
 
@@ -101,9 +103,10 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
                 "{version: 0.1, storage: {filesystem: {rootdirectory: "
                         + folder.resolve("images") + "}}, http: {addr: '127.0.0.1:0'" + http + "}" + more + "}");
         Path log = Files.createTempFile(folder, "registry", ".log");
-        Process process = ChildProcesses.start(new ProcessBuilder(Tools.require("docker-registry").toString(), "serve", config.toString())
-                .directory(folder.toFile())
-                .redirectErrorStream(true).redirectOutput(log.toFile()));
+        Process process = ChildProcesses
+                .start(new ProcessBuilder(Tools.require("docker-registry").toString(), "serve", config.toString())
+                        .directory(folder.toFile())
+                        .redirectErrorStream(true).redirectOutput(log.toFile()));
         return new LocalRegistry(process, await().until(
                 () -> LISTENING.matcher(Files.readString(log)).results().map(match -> match.group(1)).findFirst(),
                 Optional::isPresent).orElseThrow());

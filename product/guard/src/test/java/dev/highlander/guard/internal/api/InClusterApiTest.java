@@ -61,10 +61,13 @@ class InClusterApiTest {
     static void createKeys(@TempDir Path shared) throws Exception {
         Path file = shared.resolve("keys");
         for (String alias : List.of("server", "other")) {
-            assertThat(ChildProcesses.start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                    "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC", "-alias", alias, "-dname",
-                    "CN=" + alias, "-ext", "san=ip:127.0.0.1", "-storetype", "JKS", "-keystore", file.toString(),
-                    "-storepass", "secret", "-keypass", "secret")).waitFor()).isZero();
+            assertThat(ChildProcesses
+                    .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                            "-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC", "-alias", alias, "-dname",
+                            "CN=" + alias, "-ext", "san=ip:127.0.0.1", "-storetype", "JKS", "-keystore",
+                            file.toString(),
+                            "-storepass", "secret", "-keypass", "secret"))
+                    .waitFor()).isZero();
         }
         keys = KeyStore.getInstance(file.toFile(), "secret".toCharArray());
         otherAuthority = keys.getCertificate("other");

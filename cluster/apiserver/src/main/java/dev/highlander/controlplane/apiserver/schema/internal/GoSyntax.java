@@ -76,7 +76,9 @@ public final class GoSyntax {
             } else if (character < 0x80) {
                 quoted.append(String.format(Locale.ROOT, "\\x%02x", character));
             } else {
-                quoted.append(character > 0xffff ? String.format(Locale.ROOT, "\\U%08x", character) : String.format(Locale.ROOT, "\\u%04x", character));
+                quoted.append(character > 0xffff
+                        ? String.format(Locale.ROOT, "\\U%08x", character)
+                        : String.format(Locale.ROOT, "\\u%04x", character));
             }
         });
         return quoted.append('"').toString();

@@ -119,7 +119,8 @@ class KilledAgentTest {
                 "-XX:TieredStopAtLevel=1", "-Dhighlander.pod=" + POD, "-cp", System.getProperty("java.class.path"),
                 KilledAgentTest.class.getName(),
                 directory.toString());
-        return ChildProcesses.start(builder.redirectErrorStream(true).redirectOutput(directory.resolve("agent.out").toFile()));
+        return ChildProcesses
+                .start(builder.redirectErrorStream(true).redirectOutput(directory.resolve("agent.out").toFile()));
     }
 
     /**
