@@ -1,8 +1,10 @@
 package dev.highlander.app.controller;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Lease;
+import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStoreConfig;
@@ -10,6 +12,7 @@ import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.PostgresServer;
+import dev.highlander.testsupport.server.RedisServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
