@@ -28,6 +28,7 @@ public class PostgresServer implements AutoCloseable {
     private final @Nullable Path data;
     private final Map<String, String> settings;
     private EmbeddedPostgres postgres;
+    private @Nullable Path temporaryData;
 
     /**
      * Starts one.
@@ -44,6 +45,7 @@ public class PostgresServer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        Runtime.getRuntime().addShutdownHook(new Thread(this::stopAtExit, "postgres-shutdown"));
     }
 
     /** A server for one test. */
@@ -108,8 +110,14 @@ public class PostgresServer implements AutoCloseable {
     }
 
     /** Ends the server as an administrator may. */
-    public final void stop() throws IOException {
+    public final synchronized void stop() throws IOException {
         postgres.close();
+        if (temporaryData != null) {
+            // Each database has 300 files. Deleting those of a shared server can exceed the 30 s that Surefire gives a
+            // JVM to exit. So rm must be able to outlive the JVM, which ChildProcesses would prevent.
+            new ProcessBuilder("rm", "-rf", temporaryData.toString()).start();
+            temporaryData = null;
+        }
     }
 
     /** Starts again on the same port and data. */
@@ -119,7 +127,15 @@ public class PostgresServer implements AutoCloseable {
 
     @Override
     public final void close() throws IOException {
-        postgres.close();
+        stop();
+    }
+
+    private void stopAtExit() {
+        try {
+            stop();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private EmbeddedPostgres startOn(int port) throws IOException {
@@ -129,9 +145,12 @@ public class PostgresServer implements AutoCloseable {
                 .setPort(port).setServerConfig("max_connections", "200").setErrorRedirector(toLog)
                 .setOutputRedirector(toLog);
         settings.forEach(builder::setServerConfig);
-        if (data != null) {
-            builder.setDataDirectory(data).setCleanDataDirectory(false);
+        Path directory = data;
+        if (directory == null) {
+            directory = Files.createTempDirectory("postgres");
+            temporaryData = directory;
         }
+        builder.setDataDirectory(directory).setCleanDataDirectory(false).setRegisterShutdownHook(false);
         try {
             return builder.start();
         } catch (IOException e) {
