@@ -16,6 +16,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -50,7 +51,8 @@ final class FieldSchedule implements CronSchedule {
                     "expected exactly 5 fields, found " + fields.length + ": [" + String.join(" ", fields) + "]");
         }
         for (int i = 0; i < fields.length; i++) {
-            fields[i] = plain(fields[i], RANGES[i]);
+            // The library would convert to upper case by the default locale, and not recognize "fri" in Turkish.
+            fields[i] = plain(fields[i], RANGES[i]).toUpperCase(Locale.ROOT);
         }
         try {
             return new FieldSchedule(
