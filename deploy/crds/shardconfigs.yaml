@@ -3,6 +3,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: shardconfigs.shard.io
+  annotations:
+    highlander.plexobject.io/release: 0.8.0
 spec:
   group: shard.io
   scope: Namespaced

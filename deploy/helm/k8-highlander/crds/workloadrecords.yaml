@@ -3,6 +3,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: workloadrecords.highlander.plexobject.io
+  annotations:
+    highlander.plexobject.io/release: 0.8.0
 spec:
   group: highlander.plexobject.io
   scope: Namespaced

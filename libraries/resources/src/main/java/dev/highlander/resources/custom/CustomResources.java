@@ -15,6 +15,8 @@ public final class CustomResources {
     public static final String GROUP = "highlander.plexobject.io";
     /** Their version. */
     public static final String VERSION = "v1";
+    /** The annotation of a CRD that names the release which generated it, such as {@code 1.2.0}. */
+    public static final String RELEASE_ANNOTATION = GROUP + "/release";
 
     private CustomResources() {}
 

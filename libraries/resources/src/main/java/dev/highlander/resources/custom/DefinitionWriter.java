@@ -19,6 +19,8 @@ final class DefinitionWriter {
     private static final String HEADER = """
             # Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
             """;
+    /** scripts/version sets it. */
+    private static final String RELEASE = "0.8.0";
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private final ObjectNode definition = JSON.objectNode();
@@ -43,7 +45,8 @@ final class DefinitionWriter {
     DefinitionWriter(String group, String kind, String plural, String shortName, String[] categories,
             ObjectNode schema) {
         definition.put("apiVersion", "apiextensions.k8s.io/v1").put("kind", "CustomResourceDefinition");
-        definition.putObject("metadata").put("name", plural + "." + group);
+        definition.putObject("metadata").put("name", plural + "." + group).putObject("annotations")
+                .put(CustomResources.RELEASE_ANNOTATION, RELEASE);
         ObjectNode spec = definition.putObject("spec").put("group", group).put("scope", "Namespaced");
         ObjectNode names = spec.putObject("names").put("kind", kind).put("listKind", kind + "List")
                 .put("plural", plural).put("singular", kind.toLowerCase(Locale.ROOT));
@@ -100,7 +103,8 @@ final class DefinitionWriter {
         GenericKubernetesResource resource = new GenericKubernetesResource();
         resource.setApiVersion(definition.path("apiVersion").asText());
         resource.setKind(definition.path("kind").asText());
-        resource.setMetadata(new ObjectMetaBuilder().withName(definition.at("/metadata/name").asText()).build());
+        resource.setMetadata(new ObjectMetaBuilder().withName(definition.at("/metadata/name").asText())
+                .addToAnnotations(CustomResources.RELEASE_ANNOTATION, RELEASE).build());
         resource.setAdditionalProperty("spec", tree(definition.path("spec")));
         return resource;
     }

@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Aside;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -13,6 +14,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +22,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /** Installs our CRDs. They are handled as JSON trees, because binding them takes longer than installing them. */
 public final class Definitions {
     private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
+    private static final Pattern RELEASE = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})\\.([0-9]{1,9})");
     private static final long ESTABLISHED_SECONDS = 60;
     private static final int CONFLICT_RETRIES = 5;
     /**
@@ -44,7 +50,8 @@ public final class Definitions {
 
     /**
      * Creates or updates the CRDs and waits until they are served. An account that may not read or change existing ones
-     * uses them as they are.
+     * uses them as they are. A CRD of a newer release is never replaced: the API server would erase its new fields
+     * from every object.
      *
      * @param group the API group of which they are installed, one of {@link CustomResources#definitions(String)}
      * @throws UserError if one is missing and this account may not create it
@@ -92,7 +99,9 @@ public final class Definitions {
         /** Of another version. */
         DIFFERENT,
         /** This version's. */
-        CURRENT
+        CURRENT,
+        /** Of a newer release, as after a rollback. */
+        NEWER
     }
 
     /**
@@ -104,6 +113,9 @@ public final class Definitions {
         GenericKubernetesResource present = client.genericKubernetesResources(KIND).resource(definition).get();
         if (present == null) {
             return State.MISSING;
+        }
+        if (isNewer(present, definition)) {
+            return State.NEWER;
         }
         return contains(present.get("spec"), definition.get("spec")) ? State.CURRENT : State.DIFFERENT;
     }
@@ -117,6 +129,8 @@ public final class Definitions {
             if (present == null) {
                 resource.create();
                 present = resource.get();
+            } else if (isNewer(present, definition)) {
+                LOG.info("keeping the CRD of a newer release crd={}", present.getMetadata().getName());
             } else if (!contains(present.get("spec"), definition.get("spec"))) {
                 definition.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
                 present = client.genericKubernetesResources(KIND).resource(definition).update();
@@ -137,6 +151,19 @@ public final class Definitions {
             }
             return denial.or(() -> Optional.of(String.valueOf(e.getMessage())));
         }
+    }
+
+    private static boolean isNewer(GenericKubernetesResource present, GenericKubernetesResource own) {
+        return Arrays.compare(release(present), release(own)) > 0;
+    }
+
+    /** Major, minor and patch; none for a CRD of 0.7.0 or earlier, which names no release. */
+    private static int[] release(GenericKubernetesResource definition) {
+        Matcher numbers = RELEASE.matcher(new MarkedObject(definition).annotation(CustomResources.RELEASE_ANNOTATION));
+        if (!numbers.lookingAt()) {
+            return new int[0];
+        }
+        return IntStream.of(1, 2, 3).map(group -> Integer.parseInt(numbers.group(group))).toArray();
     }
 
     /** Whether the installed CRD matches, apart from defaults that the API server has added. */

@@ -17,6 +17,7 @@ record CrdCheck(KubernetesClient client) implements Check {
     public List<Finding> run() {
         List<String> missing = new ArrayList<>();
         List<String> different = new ArrayList<>();
+        List<String> newer = new ArrayList<>();
         List<String> unreadable = new ArrayList<>();
         for (GenericKubernetesResource definition : CustomResources.definitions(CustomResources.GROUP)) {
             String name = definition.getMetadata().getName();
@@ -24,6 +25,7 @@ record CrdCheck(KubernetesClient client) implements Check {
                 switch (Definitions.state(client, definition)) {
                     case MISSING -> missing.add(name);
                     case DIFFERENT -> different.add(name);
+                    case NEWER -> newer.add(name);
                     case CURRENT -> {
                     }
                 }
@@ -45,6 +47,10 @@ record CrdCheck(KubernetesClient client) implements Check {
         }
         if (!different.isEmpty()) {
             problems.add(Finding.warn("of another version: " + String.join(", ", different), APPLY));
+        }
+        if (!newer.isEmpty()) {
+            problems.add(Finding.warn("of a newer release, whose new fields this version rejects: " + String.join(", ", newer),
+                    "upgrade Highlander; do not apply older CRDs, which would erase those fields from all workloads"));
         }
         if (!unreadable.isEmpty()) {
             problems.add(Finding.skip("installed, but their version cannot be read: " + String.join(", ", unreadable),
