@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A work queue and the virtual threads that pass its keys to a {@link Reconciler}.
+ * A work queue and the threads that pass its keys to a {@link Reconciler}.
  *
  * <p>A failed key is retried with a per-key backoff, which a success resets. Only the first failure, a change in the
  * type of failure, and the recovery are logged. A conflict (409) is retried in the same way, but logged at debug level.
@@ -30,6 +30,7 @@ public final class Controller<K> implements AutoCloseable {
     private final String name;
     private final Reconciler<K> reconciler;
     private final int workers;
+    private final boolean platformThreads;
     private final Backoff backoff;
     private final DoubleSupplier chance;
     private final Duration patience;
@@ -48,6 +49,7 @@ public final class Controller<K> implements AutoCloseable {
         this.name = builder.name;
         this.reconciler = builder.reconciler;
         this.workers = builder.workers;
+        this.platformThreads = builder.platformThreads;
         this.backoff = builder.backoff;
         this.chance = builder.chance;
         this.patience = builder.patience;
@@ -65,8 +67,9 @@ public final class Controller<K> implements AutoCloseable {
         if (closed || !threads.isEmpty()) {
             throw new IllegalStateException("controller " + name + (closed ? " is closed" : " was started before"));
         }
+        Thread.Builder builder = platformThreads ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
         for (int i = 0; i < workers; i++) {
-            threads.add(Thread.ofVirtual().name(name + "-" + i).start(this::work));
+            threads.add(builder.name(name + "-" + i).start(this::work));
         }
     }
 
@@ -245,6 +248,7 @@ public final class Controller<K> implements AutoCloseable {
         private final String name;
         private final Reconciler<K> reconciler;
         private int workers = 1;
+        private boolean platformThreads;
         private Predicate<? super K> isLowPriority = ignored -> false;
         private Backoff backoff = Backoff.STANDARD;
         private DoubleSupplier chance = () -> ThreadLocalRandom.current().nextDouble();
@@ -262,6 +266,17 @@ public final class Controller<K> implements AutoCloseable {
                 throw new IllegalArgumentException("workers is " + count + "; expected at least 1");
             }
             this.workers = count;
+            return this;
+        }
+
+        /**
+         * Runs the workers on platform threads instead of virtual ones. Virtual threads are not preempted, so a few
+         * reconciliations that compute for long would hold up every other virtual thread of the process.
+         *
+         * @return this builder
+         */
+        public Builder<K> platformThreads() {
+            this.platformThreads = true;
             return this;
         }
 

@@ -49,7 +49,8 @@ public final class KubernetesFence implements Fence {
     @Override
     public CompletionStage<Answer> raise(LeaseName lease, HolderId holder, Epoch epoch) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name("fence-" + tenant).start(() -> {
+        // A leader steps down if it cannot read the fence, so this must not wait behind busy virtual threads.
+        Thread.ofPlatform().daemon().name("fence-" + tenant).start(() -> {
             try {
                 answer.complete(raiseNow(holder, epoch));
             } catch (KubernetesClientException e) {

@@ -1,6 +1,5 @@
 package dev.highlander.workloads.cron;
 
-import dev.highlander.reconcile.internal.HostProgram;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,18 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Step 4: lets a suspended Job start. Every Job passes here, so this step alone keeps runs from overlapping. */
 final class AdmitStep {
-    /** Keeps the hung runs of one host program from taking all of its node's pods. */
-    static final int MAX_HOST_RUNS = 25;
-
     private AdmitStep() {}
 
     static @Nullable CronAction next(CronState state) {
         return Rule.first(state, AdmitStep::giveUpWaiting, AdmitStep::admit);
-    }
-
-    static boolean isAtRunLimit(CronState state) {
-        return HostProgram.isIn(state.podTemplate())
-                && state.unfinished().stream().filter(run -> !run.held()).count() >= MAX_HOST_RUNS;
     }
 
     /** A scheduled run may wait long for its group. It must not start after its deadline or a suspension. */
@@ -50,7 +41,7 @@ final class AdmitStep {
     /** The oldest run is next, but a backfill lets every other go first. */
     private static @Nullable CronAction admit(CronState state) {
         List<Run> waiting = candidates(state);
-        if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || isAtRunLimit(state)) {
+        if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || RunLimits.reached(state) != null) {
             return null;
         }
         Run next = Collections.min(waiting, Comparator.comparing(Run::isBackfill).thenComparing(Run::runStartedAt));

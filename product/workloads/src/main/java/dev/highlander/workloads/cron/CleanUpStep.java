@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Step 5: updates the CronJob's status for kubectl, and then deletes the Jobs beyond the history limits. */
 final class CleanUpStep {
+    /** Ten times as many would exceed the size limit of an object, and a rejected status holds up new runs. */
+    private static final int MAX_LISTED = 1000;
+
     private CleanUpStep() {}
 
     static @Nullable CronAction next(CronState state) {
@@ -38,7 +41,7 @@ final class CleanUpStep {
     private static @Nullable CronAction publishStatus(CronState state) {
         List<ObjectReference> active = new ArrayList<>();
         for (Run run : state.unfinished()) {
-            if (!run.deleting() && !run.waitsInBacklog()) {
+            if (active.size() < MAX_LISTED && !run.deleting() && !run.waitsInBacklog()) {
                 active.add(Events.reference(run.job()));
             }
         }

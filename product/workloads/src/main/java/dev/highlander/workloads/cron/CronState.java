@@ -11,6 +11,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.internal.backlog.TimeRange;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -25,7 +26,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,8 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** Orders the runs by their start. */
     public CronState {
-        runs = runs.stream().sorted(Comparator.comparing(Run::startedAt).thenComparing(Run::name)).toList();
+        runs = IndexedRuns.of(runs);
+        pods = IndexedPods.of(pods);
     }
 
     /** Whether the leader starts this CronJob's Jobs. Kubernetes does until the leader has taken it over. */
@@ -89,14 +90,15 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The runs that have neither succeeded nor failed. */
     public List<Run> unfinished() {
-        return runs.stream().filter(run -> !run.finished()).toList();
+        return IndexedRuns.of(runs).unfinished();
     }
 
     /** The Jobs that wait for admission. One of the backlog does not while the workload is suspended. */
     public static List<Run> waiting(CronJob cron, List<Run> runs) {
+        IndexedRuns indexed = IndexedRuns.of(runs);
         List<Run> waiting = new ArrayList<>();
         for (Run run : runs) {
-            if (!run.held() || run.deleting() || run.isStopRequested() || successor(run, runs) != null) {
+            if (!run.held() || run.deleting() || run.isStopRequested() || indexed.successor(run) != null) {
                 continue;
             }
             if (!run.waitsInBacklog() || !isSuspended(cron)) {
@@ -223,16 +225,16 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** Whether another Job repeats this one. */
     boolean isRepeated(Run run) {
-        return successor(run, runs) != null;
+        return successor(run) != null;
     }
 
-    static @Nullable Run successor(Run run, List<Run> runs) {
-        for (Run other : runs) {
-            if (other.annotation(Run.RETRY_OF).equals(run.uid())) {
-                return other;
-            }
-        }
-        return null;
+    @Nullable
+    Run successor(Run run) {
+        return IndexedRuns.of(runs).successor(run);
+    }
+
+    List<Run> unfinishedRetries() {
+        return IndexedRuns.of(runs).unfinishedRetries();
     }
 
     /** A recorded time, unless a clock that was ahead has written it. */
@@ -270,7 +272,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     }
 
     List<PodFacts> podsOf(Run run) {
-        return pods.stream().filter(pod -> pod.hasOwnerReferenceFor(run.uid())).map(PodFacts::new).toList();
+        return IndexedPods.of(pods).ownedBy(run.job()).map(PodFacts::new).toList();
     }
 
     /** Whether a process of an earlier run may be alive, or may yet be started. */

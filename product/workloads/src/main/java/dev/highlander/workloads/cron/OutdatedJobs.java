@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link RepairStep} for Jobs that are not running when the spec changes. A running one is left alone. */
@@ -32,7 +33,7 @@ final class OutdatedJobs {
     static @Nullable CronAction replace(CronState state, Run run) {
         Instant time = lateTime(run);
         if (time != null) {
-            String missed = whyMissed(state, time);
+            String missed = whyMissed(state, time, () -> latestTime(state));
             if (missed != null) {
                 return state.lastMissed().isBefore(time)
                         ? ScheduledTimes.miss(state.history(), state.cursor(), missedTimes(state), missed)
@@ -54,21 +55,26 @@ final class OutdatedJobs {
         return run.held() || run.isOfBacklog() || !run.outcome().neverStarted() ? null : run.scheduledTime();
     }
 
-    private static @Nullable String whyMissed(CronState state, Instant time) {
+    private static @Nullable String whyMissed(CronState state, Instant time, Supplier<@Nullable Instant> latest) {
         String tooLate = ScheduledTimes.pastDeadline(state, time);
         if (tooLate != null || state.policy().catchesUpAll()) {
             return tooLate;
         }
-        boolean latest = state.due().isEmpty() && time.equals(ScheduledTimes.lastWithJob(state));
-        return latest ? null : ScheduledTimes.pastCatchUp(state, time);
+        return time.equals(latest.get()) ? null : ScheduledTimes.pastCatchUp(state, time);
+    }
+
+    /** The newest Job's time, unless a later one is due. It looks at every Job. */
+    private static @Nullable Instant latestTime(CronState state) {
+        return state.due().isEmpty() ? ScheduledTimes.lastWithJob(state) : null;
     }
 
     /** All times that are given up, so that hundreds of stuck runs cause one warning. */
     private static List<Instant> missedTimes(CronState state) {
+        Instant latest = latestTime(state);
         List<Instant> times = new ArrayList<>();
         for (Run run : state.unfinished()) {
             Instant time = lateTime(run);
-            if (time != null && needsReplacement(state, run) && whyMissed(state, time) != null) {
+            if (time != null && needsReplacement(state, run) && whyMissed(state, time, () -> latest) != null) {
                 times.add(time);
             }
         }
@@ -78,8 +84,7 @@ final class OutdatedJobs {
 
     /** The stuck Jobs serve as a backlog, with its limit on parallel runs. */
     private static boolean mayCatchUp(CronState state) {
-        long active = state.runs().stream()
-                .filter(run -> run.isRetry() && !run.finished() && !needsReplacement(state, run)).count();
+        long active = state.unfinishedRetries().stream().filter(run -> !needsReplacement(state, run)).count();
         return !state.suspended() && active < BacklogRules.MAX_PARALLEL_CATCH_UP;
     }
 

@@ -57,7 +57,7 @@ final class RepairStep {
             return new CronAction.Delete(run.job(),
                     "Kubernetes scheduled it because the CronJob was resumed; resume the workload instead");
         }
-        Run successor = CronState.successor(run, state.runs());
+        Run successor = state.successor(run);
         if (successor != null) {
             // A request to stop the run can arrive just after its next Job was created.
             if (run.isStopRequested() && !successor.isStopRequested()) {

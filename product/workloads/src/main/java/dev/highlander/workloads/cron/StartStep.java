@@ -20,12 +20,12 @@ final class StartStep {
             return null;
         }
         RunPolicy policy = state.policy();
-        if (AdmitStep.isAtRunLimit(state)) {
+        String limit = RunLimits.reached(state);
+        if (limit != null) {
             if (policy.catchesUpAll()) {
                 return null; // The times stay owed.
             }
-            return ScheduledTimes.miss(state.history(), due.getLast(), due,
-                    AdmitStep.MAX_HOST_RUNS + " runs are still active; stop them, and set activeDeadlineSeconds");
+            return ScheduledTimes.miss(state.history(), due.getLast(), due, limit);
         }
         CronAction miss = missLateTimes(state, due);
         if (miss != null) {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
@@ -63,6 +64,7 @@ public final class LeaderTerm implements AutoCloseable {
     private final LeaseCollector oldLeases;
     private final LeaseWatch.Listener leaseListener = (lease, _, renewal) -> leaseChanged(lease, renewal);
     private final Controller<WorkloadKey> queue;
+    private final CrowdedNamespaces crowded = new CrowdedNamespaces();
     private final Thread starter;
     private final Map<WorkloadKey, String> failures = new ConcurrentSkipListMap<>();
     private final Map<WorkloadKey, UnchangedTimer> conflicts = new ConcurrentHashMap<>();
@@ -79,8 +81,11 @@ public final class LeaderTerm implements AutoCloseable {
         this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
             Outcome outcome = authority.turn(key, () -> reconcile(key));
             failures.remove(key);
+            if (!context.desired.isDeclared(key)) {
+                crowded.remove(key);
+            }
             return outcome;
-        }).workers(context.settings.workers()).time(context.time).build();
+        }).workers(context.settings.workers()).platformThreads().lowPriority(crowded::add).time(context.time).build();
         this.starter = Thread.ofVirtual().name("workloads-start").unstarted(this::startWorkers);
     }
 
@@ -123,9 +128,10 @@ public final class LeaderTerm implements AutoCloseable {
         return Optional.of(parts.notifier()).filter(_ -> context.informers.synced() && !superseded.get());
     }
 
-    /** The error of one workload whose last reconciliation failed. */
+    /** The error of one workload whose last reconciliation failed; a missing permission, if there is any. */
     public Optional<String> failure() {
-        return failures.entrySet().stream().findFirst().map(entry -> entry.getKey() + ": " + entry.getValue());
+        return failures.entrySet().stream().min(Comparator.comparing(entry -> MissingPermission.in(entry.getValue()).isEmpty()))
+.map(entry -> entry.getKey() + ": " + entry.getValue());
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,7 +106,10 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
     }
 
     private static FailoverController.Handoff handoff(Snapshot snapshot, List<Pod> prepared) {
-        return new FailoverController.Handoff(snapshot.subject(), snapshot.previous().guard(), prepared::contains);
+        Map<String, Pod> byName = new HashMap<>();
+        prepared.forEach(pod -> byName.put(pod.getMetadata().getName(), pod));
+        return new FailoverController.Handoff(snapshot.subject(), snapshot.previous().guard(),
+                pod -> pod.equals(byName.get(pod.getMetadata().getName())));
     }
 
     private static Plan planAfter(RuntimeException error) {

@@ -85,7 +85,7 @@ record ConcurrencyGroup(String name, Scope scope, LeaderApi leader, InformerCach
                 .filter(each -> !each.isEmpty()).distinct().toArray(String[]::new);
         List<Job> jobs = list(Job.class, Marks.APP, workloads);
         List<Pod> pods = list(Pod.class, Marks.APP, workloads);
-        return new GroupState(members, holder, jobs.stream().map(job -> cache.withAttempts(job, pods)).toList(), pods);
+        return new GroupState(members, holder, cache.withAttempts(jobs, pods), pods);
     }
 
     private <T extends HasMetadata> List<T> list(Class<T> type, String label, String... values) {

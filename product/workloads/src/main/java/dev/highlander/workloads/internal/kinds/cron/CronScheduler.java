@@ -17,6 +17,7 @@ import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.apply.Supervision;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
@@ -94,15 +95,20 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             return idle(cached, expected);
         }
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
-        List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
-        List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
+        List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope(), cache::intern));
+        List<Pod> pods = IndexedPods.of(leader.reader().list(Pod.class, snapshot.scope(), cache::intern));
         CronJob cron = cached.cron();
+        boolean podsAreStale = false;
         for (int i = 0; i < MAX_ACTIONS; i++) {
             Optional<WorkloadRecord> record = records.record(snapshot.key());
             CronState state = new CronState(cron,
-                    jobs.stream().map(job -> new Run(cache.withAttempts(job, pods))).toList(), pods,
+                    cache.withAttempts(jobs, pods).stream().map(Run::new).toList(), pods,
                     records.cronHistory(snapshot.key(), record, cron),
                     Set.of(), clock.instant(), cached.defaultZone());
+            // One list serves for several deletions, as when a corrected spec replaces many stuck runs.
+            if (podsAreStale && !(CronRules.decide(state).orElse(null) instanceof CronAction.Delete(Job _, String _))) {
+                break;
+            }
             Decision decision = decide(state, ConcurrencyGroup::take);
             CronAction action = decision.action.orElse(null);
             if (action == null) {
@@ -125,7 +131,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 return makeRoom(state, record, e);
             }
             refusals.reset(snapshot.key());
-            if (removesPods(action)) {
+            podsAreStale = removesPods(action);
+            if (podsAreStale && !(result instanceof Job && result.isMarkedForDeletion())) {
                 break; // the pods have to be listed again
             } else if (result instanceof Job job) {
                 jobs.removeIf(old -> old.getMetadata().getUid().equals(job.getMetadata().getUid()));

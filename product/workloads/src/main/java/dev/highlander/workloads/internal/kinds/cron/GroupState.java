@@ -12,8 +12,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The cron jobs of one {@code concurrencyGroup}, which decides whose Job is admitted next. Pure.
@@ -40,10 +44,23 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
     /** A run of another cron job that has the group, or a pod whose program may be alive. */
     Optional<String> active(Job candidate) {
         String own = workloadOf(candidate);
-        return jobs.stream().filter(job -> !workloadOf(job).equals(own) && counts(job) && hasGroup(job)).findFirst()
-                .map(GroupState::describe)
-                .or(() -> pods.stream().filter(pod -> counts(pod) && !new PodFacts(pod).ended()).findFirst()
-                        .map(pod -> "pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod)));
+        Set<String> memberNames = members.stream().map(GroupState::workloadOf).collect(Collectors.toSet());
+        Set<String> unrelatedJobs = new HashSet<>();
+        for (Job job : jobs) {
+            if (!memberNames.contains(workloadOf(job)) && !isHolder(job)) {
+                unrelatedJobs.add(job.getMetadata().getUid());
+            } else if (!workloadOf(job).equals(own) && hasGroup(job)) {
+                return Optional.of(describe(job));
+            }
+        }
+        for (Pod pod : pods) {
+            // A pod without a Job counts, because the holder's pod can outlive its Job.
+            if (!new PodFacts(pod).ended() && pod.getMetadata().getOwnerReferences().stream()
+                    .noneMatch(owner -> unrelatedJobs.contains(owner.getUid()))) {
+                return Optional.of("pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod));
+            }
+        }
+        return Optional.empty();
     }
 
     /** A run keeps the group between its attempts. The holder has it before its Job is admitted, because that write may be in flight. */
@@ -53,27 +70,12 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
     }
 
     private Optional<Job> nextInLine() {
+        Map<String, List<Run>> runs = jobs.stream().map(Run::new).collect(Collectors.groupingBy(run -> workloadOf(run.job())));
         return members.stream().filter(cron -> !cron.isMarkedForDeletion() && !Removal.isOrphaned(cron))
-                .flatMap(cron -> CronState.waiting(cron,
-                        jobs.stream().filter(job -> workloadOf(job).equals(workloadOf(cron))).map(Run::new).toList())
-                        .stream())
+                .flatMap(cron -> CronState.waiting(cron, runs.getOrDefault(workloadOf(cron), List.of())).stream())
                 .map(Run::job).min(Comparator.comparing((Job job) -> !isHolder(job))
                         .thenComparing(job -> Timestamps.orEpoch(new Run(job).recorded().startedAt()))
                         .thenComparing(job -> job.getMetadata().getName()));
-    }
-
-    private boolean counts(Job job) {
-        return isMember(job) || isHolder(job);
-    }
-
-    /** The holder's pod can outlive its Job. */
-    private boolean counts(Pod pod) {
-        return isMember(pod) || jobs.stream()
-                .noneMatch(job -> !isHolder(job) && pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
-    }
-
-    private boolean isMember(HasMetadata object) {
-        return members.stream().anyMatch(cron -> workloadOf(cron).equals(workloadOf(object)));
     }
 
     private boolean isHolder(Job job) {

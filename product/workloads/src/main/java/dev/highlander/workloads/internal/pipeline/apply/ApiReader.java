@@ -8,6 +8,7 @@ import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -16,18 +17,31 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Reads from the API server, for decisions that must not rest on the informer cache. */
 public record ApiReader(KubernetesClient client) {
     public static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
 
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
-        return client.resources(type).inNamespace(scope.key().namespace()).withLabel(Marks.APP, scope.key().name())
-                .withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .list().getItems().stream()
-                .filter(scope::owns).toList();
+        return list(type, scope, UnaryOperator.identity());
+    }
+
+    /** The same page by page, where {@code intern} may replace each object by an equal one that is in memory anyway. */
+    public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope, UnaryOperator<T> intern) {
+        List<T> own = new ArrayList<>();
+        PagedList.<T>forEach(client.resources(type).inNamespace(scope.key().namespace())
+                .withLabel(Marks.APP, scope.key().name()).withLabel(Marks.MANAGED_BY, Marks.MANAGER), object -> {
+                    if (scope.owns(object)) {
+                        // They are most of an object's size.
+                        object.getMetadata().setManagedFields(new ArrayList<>());
+                        own.add(intern.apply(object));
+                    }
+                });
+        return own;
     }
 
     public <T extends HasMetadata> Optional<T> get(Class<T> type, String namespace, String name) {

@@ -11,6 +11,7 @@ import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -18,6 +19,7 @@ import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
@@ -121,7 +123,7 @@ public final class InformerCache {
     private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
         return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .limit(object -> !new MarkedObject(object).isOf(settings.identity().tenant()), MAX_OF_OTHER_TENANTS)
-                .index(BY_APP, object -> List.of(new MarkedObject(object).label(Marks.APP)))
+                .index(BY_APP, object -> List.of(object.getMetadata().getNamespace() + "/" + new MarkedObject(object).label(Marks.APP)))
                 .feedAll(this::ownWorkload, changed)
                 .start();
     }
@@ -139,8 +141,8 @@ public final class InformerCache {
 
     /** The Jobs of a cron job, {@link #withAttempts with their attempts}. */
     public List<Job> jobsOf(WorkloadKey workload) {
-        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload))
-                .map(job -> withAttempts(job, podsOf(workload))).toList();
+        List<Job> own = ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+        return own.isEmpty() ? own : withAttempts(own, podsOf(workload));
     }
 
     public Optional<WorkloadRecord> record(String namespace, String name) {
@@ -171,11 +173,35 @@ public final class InformerCache {
                 .map(pod -> pod.annotation(Marks.FINGERPRINT));
     }
 
-    /** A Job whose {@link JobAttempts} include those that the watch has shown, and those of its pods among {@code present}. */
-    public Job withAttempts(Job job, List<Pod> present) {
+    /** Jobs whose {@link JobAttempts} include those that the watch has shown, and those of their pods among {@code present}. */
+    public List<Job> withAttempts(List<Job> some, List<Pod> present) {
+        IndexedPods indexed = IndexedPods.of(present);
+        return some.stream().map(job -> addAttempts(job, indexed)).toList();
+    }
+
+    private Job addAttempts(Job job, IndexedPods present) {
         return JobAttempts.with(job, Stream.concat(exits.attempts(job, warnings::explain),
-                present.stream().filter(pod -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()))
+                present.ownedBy(job)
                         .flatMap(pod -> Attempts.of(warnings.explain(pod), Optional.of(job)).stream())));
+    }
+
+    /** The cached instance of a Job that was read from the API server, if it is of the same version. That saves its memory. */
+    public Job intern(Job read) {
+        return intern(jobs, read);
+    }
+
+    /** The same for a pod. */
+    public Pod intern(Pod read) {
+        return intern(pods, read);
+    }
+
+    private static <T extends HasMetadata> T intern(Informer<T> informer, T read) {
+        ObjectMeta metadata = read.getMetadata();
+        T cached = informer.get(metadata.getNamespace() + "/" + metadata.getName());
+        if (cached == null || !metadata.getUid().equals(cached.getMetadata().getUid())) {
+            return read;
+        }
+        return metadata.getResourceVersion().equals(cached.getMetadata().getResourceVersion()) ? cached : read;
     }
 
     private boolean hasJob(Pod pod) {
@@ -290,8 +316,7 @@ public final class InformerCache {
     }
 
     private static <T extends HasMetadata> Stream<T> ofApp(Informer<T> informer, WorkloadKey workload) {
-        return informer.byIndex(BY_APP, workload.name()).stream()
-                .filter(object -> object.getMetadata().getNamespace().equals(workload.namespace()));
+        return informer.byIndex(BY_APP, workload.namespace() + "/" + workload.name()).stream();
     }
 
     private static boolean isOf(HasMetadata object, WorkloadKey workload) {

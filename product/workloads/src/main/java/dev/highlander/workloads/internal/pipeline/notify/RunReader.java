@@ -9,6 +9,7 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.report.Timestamps;
@@ -88,10 +89,11 @@ final class RunReader {
         if (version.equals(versions.get(key))) {
             return List.of();
         }
+        IndexedPods indexed = IndexedPods.of(pods);
         List<RecordedRun> runs = PagedList
                 .<Job>filter(store.reader().client().resources(Job.class).inNamespace(key.namespace()),
                         job -> job.hasOwnerReferenceFor(cron))
-                .stream().map(job -> runOf(job, pods))
+                .stream().map(job -> runOf(job, indexed))
                 .sorted(Comparator.comparing(run -> Timestamps.orEpoch(run.startedAt()))).toList();
         if (runs.stream().allMatch(run -> run.result().hasEnded())
                 || ends.stream().noneMatch(end -> isWithin(JOB_LAG, end, now))) {
@@ -100,8 +102,8 @@ final class RunReader {
         return runs;
     }
 
-    private static RecordedRun runOf(Job job, List<Pod> pods) {
-        Run run = new Run(JobAttempts.with(job, pods.stream().filter(pod -> pod.hasOwnerReferenceFor(job))
+    private static RecordedRun runOf(Job job, IndexedPods pods) {
+        Run run = new Run(JobAttempts.with(job, pods.ownedBy(job)
                 .flatMap(pod -> Attempts.of(pod, Optional.of(job)).stream())));
         RecordedRun recorded = run.recorded();
         if (run.finished() && !recorded.result().hasEnded()) {

@@ -10,6 +10,8 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The pods of a guarded workload that cannot pull an image while no other pod holds their lease. Only they justify an image that nobody has asked for. Pure. */
@@ -19,14 +21,14 @@ public record FailedPulls(List<Pod> pods) {
             return new FailedPulls(List.of());
         }
         List<Pod> all = snapshot.observed().pods();
-        List<String> holders = List.of(snapshot.tracked().guard().status().holder().split(",", -1));
+        Set<String> holders = Set.copyOf(List.of(snapshot.tracked().guard().status().holder().split(",", -1)));
+        var servedLeases = all.stream().filter(pod -> ImagePins.unpullable(pod).isEmpty())
+                .filter(pod -> holders.contains(pod.getMetadata().getName())
+                        || (GuardedPod.isAtGate(pod) && new PodFacts(pod).ready()))
+                .map(GuardedPod::lease).collect(Collectors.toSet());
         return new FailedPulls(all.stream()
                 .filter(pod -> !ImagePins.unpullable(pod).isEmpty() && GuardedPod.isGuarded(pod.getSpec()))
-                .filter(pod -> all.stream().noneMatch(other -> GuardedPod.lease(other).equals(GuardedPod.lease(pod))
-                        && ImagePins.unpullable(other).isEmpty()
-                        && (holders.contains(other.getMetadata().getName())
-                                || (GuardedPod.isAtGate(other) && new PodFacts(other).ready()))))
-                .toList());
+                .filter(pod -> !servedLeases.contains(GuardedPod.lease(pod))).toList());
     }
 
     public Stream<Container> containers() {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The Jobs of one cron job that are active or not yet in its history, and the output that is being read for them. Thread-safe. */
 final class PendingRuns {
@@ -47,23 +48,28 @@ final class PendingRuns {
                         (known, seen) -> new Run(known).finished() && !new Run(seen).finished() ? known : seen);
             }
         }
-        // Beyond the limit only while the history cannot be written.
-        List<Job> kept = RunStore.lastOfEachRun(jobs.values());
-        jobs.values().retainAll(kept.subList(Math.max(0, kept.size() - RunRetention.MAX_RUNS), kept.size()));
+        // Beyond the limit while the history cannot be written, or runs pile up. Then results go before active runs.
+        List<Job> newestFirst = RunStore.lastOfEachRun(jobs.values()).reversed();
+        jobs.keySet().retainAll(Stream.concat(newestFirst.stream().filter(RunRecorder::isUnrecorded),
+                newestFirst.stream().filter(job -> !RunRecorder.isUnrecorded(job)))
+                .limit(RunRetention.MAX_RUNS).map(job -> job.getMetadata().getUid()).collect(Collectors.toSet()));
         closeUnusedTails();
     }
 
     /** Starts to read the logs of attempts that have ended, and of those whose pod Kubernetes is about to delete together with its log. */
     synchronized void readLogs(KubernetesClient client, List<Pod> pods, Instant now) {
+        Map<String, Boolean> endsSoonByLog = new HashMap<>();
         for (Job job : jobs.values()) {
             boolean endsSoon = new Run(job).isStopRequested() || job.isMarkedForDeletion()
                     || Interruptions.deadline(job).filter(now.plus(BEFORE_DEADLINE)::isAfter).isPresent();
-            Set<String> listed = JobAttempts.of(job).stream().map(PendingRuns::logId).collect(Collectors.toSet());
-            for (Pod pod : pods) {
-                Attempts.of(pod, Optional.empty()).stream().filter(attempt -> listed.contains(logId(attempt)))
-                        .filter(attempt -> attempt.result().hasEnded() || endsSoon || pod.isMarkedForDeletion())
-                        .forEach(attempt -> tails.computeIfAbsent(logId(attempt),
-                                _ -> new LogTail(client, pod, attempt)));
+            JobAttempts.of(job).forEach(attempt -> endsSoonByLog.merge(logId(attempt), endsSoon, Boolean::logicalOr));
+        }
+        for (Pod pod : pods) {
+            for (Attempt attempt : Attempts.of(pod, Optional.empty())) {
+                Boolean endsSoon = endsSoonByLog.get(logId(attempt));
+                if (endsSoon != null && (endsSoon || attempt.result().hasEnded() || pod.isMarkedForDeletion())) {
+                    tails.computeIfAbsent(logId(attempt), _ -> new LogTail(client, pod, attempt));
+                }
             }
         }
     }

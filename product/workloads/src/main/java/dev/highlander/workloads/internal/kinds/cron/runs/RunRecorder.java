@@ -135,7 +135,7 @@ public final class RunRecorder implements AutoCloseable {
             return;
         }
         // The cache may lag behind a Job's creation, so only the API server can tell that it was deleted.
-        List<Job> live = leader.reader().list(Job.class, runs.scope());
+        List<Job> live = leader.reader().list(Job.class, runs.scope(), store.cache()::intern);
         Set<String> existing = live.stream().map(job -> new Run(job).recorded().name()).collect(Collectors.toSet());
         List<RecordedRun> entries = due.stream().map(job -> new Run(job).recorded())
                 .filter(run -> run.result() != RunResult.Waiting)

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +49,8 @@ final class RunRetention {
         Stream.concat(stored.stream(), current.stream()).forEach(run -> runs.merge(run.name() + run.startedAt(), run,
                 (old, next) -> old.result().hasEnded()
                         && (!next.result().hasEnded() || next.attempts().size() < old.attempts().size()) ? old : next));
-        return runs.values().stream().sorted(Comparator.comparing(run -> Timestamps.orEpoch(run.startedAt())))
+        return runs.values().stream().map(run -> Map.entry(Timestamps.orEpoch(run.startedAt()), run))
+                .sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue)
                 .map(run -> map(run,
                         attempt -> attempt.withOutput(outputs.getOrDefault(attempt.id(), attempt.output()))))
                 .toList();
