@@ -326,6 +326,7 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Has the API server call this process's webhook, whichever server has registered last. */
     void use(LocalWebhook webhook) {
         api.redirectLoopbackWebhook(LocalWebhook.PATH, webhook.clientConfig());
+        api.redirectLoopbackWebhook(LocalWebhook.WORKLOADS_PATH, webhook.clientConfig());
     }
 
     /** Why the cluster rejects writes, if it does. Does no I/O. */

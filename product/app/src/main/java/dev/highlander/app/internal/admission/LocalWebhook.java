@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class LocalWebhook implements AutoCloseable {
     /** Identifies these webhooks, whose port differs between the servers of a shared store. */
     public static final String PATH = "/highlander-up";
+    /** The same for workloads. A server of 0.7.0 would reject them, but does not know this path and so skips the webhook. */
+    public static final String WORKLOADS_PATH = "/highlander-up-workloads";
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalWebhook.class);
     private static final String HOST = "127.0.0.1";
@@ -55,7 +57,11 @@ public final class LocalWebhook implements AutoCloseable {
 
     /** How an API server reaches this process. */
     public ObjectNode clientConfig() {
-        return JsonNodeFactory.instance.objectNode().put("url", "https://" + HOST + ":" + server.port() + PATH)
+        return clientConfig(PATH);
+    }
+
+    private ObjectNode clientConfig(String path) {
+        return JsonNodeFactory.instance.objectNode().put("url", "https://" + HOST + ":" + server.port() + path)
                 .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
     }
 
@@ -102,7 +108,8 @@ public final class LocalWebhook implements AutoCloseable {
 
     private void register(ObjectNode object) throws IOException {
         for (JsonNode webhook : object.path("webhooks")) {
-            webhook.withObject("/clientConfig").setAll(clientConfig());
+            String path = webhook.path("name").asText().startsWith("workloads.") ? WORKLOADS_PATH : PATH;
+            webhook.withObject("/clientConfig").setAll(clientConfig(path));
         }
         String plural = object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";
         String collection = "/apis/" + CaBundles.API_VERSION + "/" + plural;

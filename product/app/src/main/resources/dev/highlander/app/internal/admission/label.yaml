@@ -57,6 +57,20 @@ webhooks:
           || [[object.metadata, oldObject.metadata], [oldObject.metadata, object.metadata]].exists(pair,
           has(pair[0].annotations) && pair[0].annotations.exists(key, key.startsWith('inject.highlander.plexobject.io/')
           && !(has(pair[1].annotations) && key in pair[1].annotations && pair[1].annotations[key] == pair[0].annotations[key])))
+  # Rejects a mistake in a workload's custom resource. Without a controller the write passes, and the status shows the mistake later.
+  - name: workloads.highlander.plexobject.io
+    admissionReviewVersions: ["v1"]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    rules:
+      - apiGroups: ["highlander.plexobject.io"]
+        apiVersions: ["v1"]
+        operations: ["CREATE", "UPDATE"]
+        resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents"]
+    matchConditions:
+      - name: spec-changed
+        expression: oldObject == null || object.spec != oldObject.spec
 ---
 # A labelled pod is guarded or is not created, also where no webhook has seen it.
 apiVersion: admissionregistration.k8s.io/v1

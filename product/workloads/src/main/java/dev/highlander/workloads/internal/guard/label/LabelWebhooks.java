@@ -3,6 +3,8 @@ package dev.highlander.workloads.internal.guard.label;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.internal.ImageConfig;
@@ -16,15 +18,16 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Responds to the AdmissionReviews of the webhooks for pods and for their owners. Callers are
+ * Responds to the AdmissionReviews of the webhooks for pods, their owners and workloads. Callers are
  * not authenticated, so all that they can cause has a limit. Thread-safe.
  */
 public class LabelWebhooks {
-    /** The path of 0.6.0's webhook for images, which may still be registered during an upgrade. It allows everything. */
+    /** The path of 0.6.0's webhook for images, which may still be registered during an upgrade. It allows everything but an invalid workload. */
     public static final String IMAGES_PATH = "/images";
 
     private static final Logger log = LoggerFactory.getLogger(LabelWebhooks.class);
@@ -35,6 +38,8 @@ public class LabelWebhooks {
 
     private final PodAdmission pods;
     private final OwnerAdmission owners;
+    private final WorkloadAdmission workloads;
+    private final ReviewQueue workloadQueue = new ReviewQueue(Duration.ofSeconds(4));
     private final ReviewQueue podQueue = new ReviewQueue(Duration.ofSeconds(2));
     private final ReviewQueue ownerQueue = new ReviewQueue(Duration.ofSeconds(20));
     private final RegistryBudget budget;
@@ -50,6 +55,7 @@ public class LabelWebhooks {
         KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
         this.pods = new PodAdmission(api, settings);
         this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries), pullSecrets);
+        this.workloads = new WorkloadAdmission(api, settings);
         this.budget = new RegistryBudget(clock);
     }
 
@@ -77,15 +83,45 @@ public class LabelWebhooks {
      */
     public byte[] respond(byte[] body, String caller, String path) throws IOException {
         Review review = Review.scan(body);
-        ObjectNode response = path.equals(IMAGES_PATH) ? allowed() : reviewLabel(review, caller);
+        Optional<WorkloadKind> kind = WorkloadKind.ofResourceKind(review.current().kind());
+        ObjectNode response;
+        if (kind.isPresent()) {
+            response = workloadQueue.run(caller, review.namespace(), () -> reviewWorkload(review, kind.get()))
+                    .orElseGet(() -> unchecked("too many workloads are being reviewed"));
+        } else {
+            response = path.equals(IMAGES_PATH) ? allowed() : reviewLabel(review, caller);
+        }
         return ManifestObject.JSON
                 .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
                         .put("kind", "AdmissionReview").set("response", response.put("uid", review.uid())));
     }
 
+    private ObjectNode reviewWorkload(Review review, WorkloadKind kind) {
+        Review.Scanned old = review.old();
+        if (review.excess(review.current()).isPresent() || (old != null && review.excess(old).isPresent())) {
+            return unchecked("it is too large");
+        }
+        try {
+            WorkloadResource resource = review.workload(review.current(), kind);
+            WorkloadAdmission.Result result = workloads.review(resource, old == null ? null : review.workload(old, kind));
+            String subject = kind.resourceKind() + " " + resource.getMetadata().getName();
+            if (!result.errors().isEmpty()) {
+                return rejection(400, subject + ": " + String.join("; ", result.errors()));
+            }
+            return allowed(subject, result.warnings());
+        } catch (IOException | ManifestException e) {
+            return unchecked(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A workload is admitted if it cannot be reviewed. Its status shows any error later. */
+    private static ObjectNode unchecked(String why) {
+        return allowed("the workload was not validated", List.of(why));
+    }
+
     private ObjectNode reviewLabel(Review review, String caller) {
         ReviewQueue queue = review.isPod() ? podQueue : ownerQueue;
-        return review.excess().map(why -> rejection(413, why))
+        return review.excess(review.current()).map(why -> rejection(413, why))
                 .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
                 .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
     }
@@ -103,18 +139,13 @@ public class LabelWebhooks {
     }
 
     private ObjectNode admit(Review review, String caller) throws IOException {
-        ManifestObject object = review.object();
+        ManifestObject object = review.read(review.current());
         OwnerRules.checkSize(object);
         if (review.isPod()) {
             return admitted(pods.patch(object, review.dryRun()));
         }
-        ObjectNode response = allowed();
-        for (String warning : owners.admit(object, review.dryRun(),
-                reads -> budget.take(caller, review.namespace(), reads))) {
-            // The API server drops a warning that has a line break.
-            response.withArrayProperty("warnings").add(object + ": " + warning.replaceAll("\\s+", " "));
-        }
-        return response;
+        return allowed(object.toString(),
+                owners.admit(object, review.dryRun(), reads -> budget.take(caller, review.namespace(), reads)));
     }
 
     private static ObjectNode admitted(ArrayNode patch) throws IOException {
@@ -126,6 +157,15 @@ public class LabelWebhooks {
 
     private static ObjectNode allowed() {
         return ManifestObject.JSON.createObjectNode().put("allowed", true);
+    }
+
+    private static ObjectNode allowed(String subject, List<String> warnings) {
+        ObjectNode response = allowed();
+        for (String warning : warnings) {
+            // The API server drops a warning that has a line break.
+            response.withArrayProperty("warnings").add(subject + ": " + warning.replaceAll("\\s+", " "));
+        }
+        return response;
     }
 
     private static ObjectNode rejection(int code, String message) {

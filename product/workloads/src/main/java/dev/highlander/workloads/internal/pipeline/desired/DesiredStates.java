@@ -270,7 +270,8 @@ public final class DesiredStates {
                 message);
     }
 
-    private static String withoutLocation(Problem problem) {
+    /** A problem of a custom resource, whose location would only repeat the resource's name. */
+    public static String withoutLocation(Problem problem) {
         String line = problem.toString();
         return line.substring(problem.at().toString().length() + 2);
     }
