@@ -26,6 +26,7 @@ fullnameOverride: ""
 # -- The tenant. Its controllers elect one leader, and ignore the workloads of other tenants.
 tenant: default
 # -- The default namespace of workloads. It also holds the tenant's fence and its unlabelled custom resources, and must exist.
+#    Choose one that no team may edit, but only at the first install: changing it gives two leaders.
 namespace: default
 # -- Whether custom resources without a tenant label are served in every namespace, not only in `namespace`. Enable it for at most one
 #    tenant of a cluster. It cannot be combined with several `tenants` or with `rbac.namespaces`.
@@ -67,7 +68,7 @@ guard:
   flowSchema: true
   label:
     # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/guard/label.md). Pods without it never reach the
-    #    webhooks. Needs Kubernetes 1.30; left out on older ones.
+    #    webhooks, which also validate the custom resources. Needs Kubernetes 1.30; left out on older ones.
     enabled: true
     # -- The controllers' port that the API server must reach. The firewall of a private GKE cluster allows 10250.
     port: 9443
@@ -158,6 +159,9 @@ console:
   # -- A Secret with the token files `read` (read-only access) and `operate` (full access). Empty: the chart generates both tokens, and
   #    keeps them across upgrades.
   existingSecret: ""
+  # -- With `tenants` and without existingSecret, each tenant has its own tokens, in the Secret NAME-TENANT-console. This is whether
+  #    those of the Secret NAME-console open every tenant's console too.
+  commonTokens: true
   # -- Whether /metrics is served without authentication.
   openMetrics: false
   tls:
@@ -183,6 +187,9 @@ rbac:
   guardTokens: true
   # -- Whether Kubernetes' roles view, edit and admin cover the four kinds of workload, and may read their records (docs/security.md).
   aggregate: true
+  # -- Whether `helm uninstall` leaves the account and its right to write the status of workloads. The stopping controllers need both to
+  #    show that no job is scheduled any more (docs/operations.md#remove).
+  keepStatusRole: true
 crds:
   # -- Whether the controllers may update their CRDs. Helm installs the chart's crds folder but never upgrades it, so with false each
   #    upgrade needs `kubectl apply --server-side -f` of that folder.

@@ -93,8 +93,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.type }} {{ $labels.name }} keeps failing"
-          description: "`highlander logs {{ $labels.name }} --previous` shows its exit code and last lines."
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} keeps failing"
+          description: "`highlander logs {{ $labels.namespace }}/{{ $labels.name }} --previous` shows its exit code and last lines."
       - alert: HighlanderCronJobOverdue
         # A run is allowed twice the duration of the last success, and two hours for retries.
         expr: >-
@@ -106,7 +106,7 @@ groups:
           severity: warning
         annotations:
           summary: "Cron job {{ $labels.namespace }}/{{ $labels.name }} has had no success for too long"
-          description: "Its runs fail or hang, or it was left suspended. `highlander runs {{ $labels.name }}` lists them."
+          description: "Its runs fail or hang, or it was left suspended. `highlander runs {{ $labels.namespace }}/{{ $labels.name }}` lists them."
       - alert: HighlanderCronRunLost
         expr: >-
           increase(k8_highlander_workload_errors_total{error_type=~"missed-schedule|run-failed"}[10m]) > 0
@@ -115,7 +115,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Cron job {{ $labels.name }} has lost a run ({{ $labels.error_type }})"
+          summary: "Cron job {{ $labels.namespace }}/{{ $labels.name }} has lost a run ({{ $labels.error_type }})"
           description: Its events say which time was missed, or why the run failed.
       - alert: HighlanderWorkloadGivenUp
         # A counter begins with its first error, which is no increase yet.
@@ -126,7 +126,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.type }} {{ $labels.name }} is no longer restarted ({{ $labels.error_type }})"
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} is no longer restarted ({{ $labels.error_type }})"
           description: It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again.
       - alert: HighlanderGuardVacant
         # Without the instance, so that a change of leader does not restart the two minutes.

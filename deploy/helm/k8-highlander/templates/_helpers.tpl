@@ -113,9 +113,28 @@ renders with the old chart's defaults, so the value is missing.
 {{- if not (or (hasPrefix "127." .Values.console.bind) (eq .Values.console.bind "::1")) }}yes{{ end }}
 {{- end }}
 
-{{/* The Secret with the console's tokens. */}}
+{{/* The Secret with the tokens for every console of the release; empty if each tenant has only its own. */}}
 {{- define "k8-highlander.consoleSecret" -}}
+{{- if include "k8-highlander.onByDefault" .Values.console.commonTokens }}
 {{- default (printf "%s-console" (include "k8-highlander.fullname" .)) .Values.console.existingSecret }}
+{{- end }}
+{{- end }}
+
+{{/* Not empty if each group has tokens of its own, in the Secret GROUP-console. */}}
+{{- define "k8-highlander.tenantTokens" -}}
+{{- if and .Values.tenants (not .Values.console.existingSecret) }}yes{{ end }}
+{{- end }}
+
+{{/* Not empty if the given namespace is being deleted. Nothing can be created there, so one object for it would fail the whole upgrade. */}}
+{{- define "k8-highlander.terminating" -}}
+{{- dig "metadata" "deletionTimestamp" "" (lookup "v1" "Namespace" "" .) }}
+{{- end }}
+
+{{/* The namespaces of the tenants and of rbac.namespaces, as a YAML list. */}}
+{{- define "k8-highlander.namespaces" -}}
+{{- $namespaces := default list .Values.rbac.namespaces }}
+{{- range include "k8-highlander.groups" . | fromYamlArray }}{{ $namespaces = append $namespaces .namespace }}{{ end }}
+{{- toYaml (uniq $namespaces) }}
 {{- end }}
 
 {{- define "k8-highlander.raftSecret" -}}
@@ -239,6 +258,9 @@ guard:
 {{- end }}
 {{- if hasKey (default dict .Values.podLabels) "highlander.plexobject.io/guard" }}
 {{- fail "podLabels has highlander.plexobject.io/guard, but no controller could then start without another: remove it" }}
+{{- end }}
+{{- if not (or (include "k8-highlander.onByDefault" .Values.console.commonTokens) (include "k8-highlander.tenantTokens" .)) }}
+{{- fail "console.commonTokens is false, but there are no other tokens: it needs `tenants`, and no console.existingSecret" }}
 {{- end }}
 {{- $seen := dict }}
 {{- range .Values.tenants }}

@@ -5,6 +5,8 @@
 {{- $type := include "k8-highlander.storageType" .root }}
 {{- $label := include "k8-highlander.label" .root }}
 {{- $webhookSecret := and $label (($values.guard).label).certManager }}
+{{- $commonTokens := include "k8-highlander.consoleSecret" .root }}
+{{- $bothTokens := and $commonTokens (include "k8-highlander.tenantTokens" .root) }}
 {{- $reachable := include "k8-highlander.consoleReachable" .root -}}
 metadata:
   labels:
@@ -105,6 +107,10 @@ spec:
           value: /etc/highlander/console/read
         - name: HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE
           value: /etc/highlander/console/operate
+        {{- if $bothTokens }}
+        - name: HIGHLANDER_CONSOLE_TOKEN_DIR
+          value: /etc/highlander/tenant-tokens
+        {{- end }}
         {{- if $values.console.openMetrics }}
         - name: HIGHLANDER_CONSOLE_OPEN_METRICS
           value: "true"
@@ -181,6 +187,11 @@ spec:
         - name: console
           mountPath: /etc/highlander/console
           readOnly: true
+        {{- if $bothTokens }}
+        - name: tenant-tokens
+          mountPath: /etc/highlander/tenant-tokens
+          readOnly: true
+        {{- end }}
         {{- if $values.console.tls.existingSecret }}
         - name: console-tls
           mountPath: /etc/highlander/console-tls
@@ -235,8 +246,14 @@ spec:
     {{- if $reachable }}
     - name: console
       secret:
-        secretName: {{ include "k8-highlander.consoleSecret" $root }}
+        secretName: {{ $commonTokens | default (printf "%s-console" .group.name) }}
         defaultMode: 288 # 0440
+    {{- if $bothTokens }}
+    - name: tenant-tokens
+      secret:
+        secretName: {{ .group.name }}-console
+        defaultMode: 288 # 0440
+    {{- end }}
     {{- if $values.console.tls.existingSecret }}
     - name: console-tls
       secret:

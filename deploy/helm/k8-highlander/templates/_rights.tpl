@@ -28,3 +28,8 @@
 {{- end }}
 {{- end }}
 {{- end }}
+
+{{/* Not empty if an uninstall leaves the account and its right to write statuses: status-role.yaml. */}}
+{{- define "k8-highlander.keepsStatusRole" -}}
+{{- if .Values.rbac.create }}{{ include "k8-highlander.onByDefault" .Values.rbac.keepStatusRole }}{{ end }}
+{{- end }}

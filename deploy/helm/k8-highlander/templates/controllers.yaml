@@ -12,7 +12,8 @@ metadata:
     app: k8-highlander
     {{- include "k8-highlander.labels" $ | nindent 4 }}
 spec:
-  replicas: {{ include "k8-highlander.replicas" $ }}
+  {{- /* Without their namespace the controllers cannot become ready, and `helm upgrade --wait` would fail for all tenants. */}}
+  replicas: {{ if and $.Values.tenants (include "k8-highlander.terminating" $group.namespace) }}0{{ else }}{{ include "k8-highlander.replicas" $ }}{{ end }}
   selector:
     matchLabels:
       {{- include "k8-highlander.selector" $of | nindent 6 }}

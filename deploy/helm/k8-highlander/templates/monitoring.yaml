@@ -1,11 +1,16 @@
 {{- $labels := include "k8-highlander.labels" . }}
-{{- with .Values.monitoring.serviceMonitor }}
+{{- /* Without common tokens, each tenant is scraped with its own. */}}
+{{- $commonTokens := include "k8-highlander.consoleSecret" . }}
+{{- $scraped := list (dict "name" (include "k8-highlander.fullname" .)) }}
+{{- if not $commonTokens }}{{ $scraped = include "k8-highlander.groups" . | fromYamlArray }}{{ end }}
+{{- range $group := $scraped }}
+{{- with $.Values.monitoring.serviceMonitor }}
 {{- if .enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "k8-highlander.fullname" $ }}
+  name: {{ $group.name }}
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
@@ -17,6 +22,9 @@ spec:
     matchLabels:
       app: k8-highlander
       app.kubernetes.io/instance: {{ $.Release.Name }}
+      {{- with $group.tenant }}
+      highlander.plexobject.io/controls: {{ quote . }}
+      {{- end }}
   endpoints:
     - port: console
       path: /metrics
@@ -24,7 +32,7 @@ spec:
       {{- if not $.Values.console.openMetrics }}
       authorization:
         credentials:
-          name: {{ include "k8-highlander.consoleSecret" $ }}
+          name: {{ $commonTokens | default (printf "%s-console" $group.name) }}
           key: read
       {{- end }}
       {{- if $.Values.console.tls.existingSecret }}
@@ -38,6 +46,7 @@ spec:
       relabelings:
         - sourceLabels: [__meta_kubernetes_service_label_highlander_plexobject_io_controls]
           targetLabel: tenant
+{{- end }}
 {{- end }}
 {{- end }}
 {{- with .Values.monitoring.prometheusRule }}

@@ -11,7 +11,9 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels:
     {{- $labels | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
+  {{- $annotations := deepCopy (default dict .Values.serviceAccount.annotations) }}
+  {{- if include "k8-highlander.keepsStatusRole" . }}{{ $_ := set $annotations "helm.sh/resource-policy" "keep" }}{{ end }}
+  {{- with $annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -80,9 +82,35 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
 {{- if .Values.rbac.namespaces }}
-{{- $namespaces := .Values.rbac.namespaces }}
-{{- range include "k8-highlander.groups" . | fromYamlArray }}{{ $namespaces = append $namespaces .namespace }}{{ end }}
-{{- range uniq $namespaces }}
+---
+# The queue of notifications, which no team may read.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $cluster }}:notifications
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  {{- include "k8-highlander.rules" (dict "root" $ "role" "notifications") }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $cluster }}:notifications
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $cluster }}:notifications
+subjects:
+  - kind: ServiceAccount
+    name: {{ $account }}
+    namespace: {{ .Release.Namespace }}
+{{- range include "k8-highlander.namespaces" . | fromYamlArray }}
+{{- if not (include "k8-highlander.terminating" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -99,6 +127,7 @@ subjects:
   - kind: ServiceAccount
     name: {{ $account }}
     namespace: {{ $.Release.Namespace }}
+{{- end }}
 {{- end }}
 {{- if $moveVolumes }}
 ---
@@ -147,6 +176,7 @@ subjects:
     namespace: {{ .Release.Namespace }}
 {{- end }}
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
+{{- if not (include "k8-highlander.terminating" $group.namespace) }}
 ---
 # The tenant's fence, which stores its highest epoch; the ConfigMap of operator commands (`highlander suspend`)
 {{- if eq (include "k8-highlander.storageType" $) "lease" }}; its Lease{{ end }}.
@@ -175,5 +205,6 @@ subjects:
   - kind: ServiceAccount
     name: {{ $account }}
     namespace: {{ $.Release.Namespace }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -8,10 +8,10 @@ tests:
       - {series: 'k8_highlander_is_leader{job="h",tenant="default",instance="b"}', values: '0x20 0x10 1x30'}
       - {series: 'k8_highlander_workload_healthy{job="h",tenant="default",instance="a",type="process",name="p",namespace="n"}', values: '0x60'}
       - {series: 'k8_highlander_workload_healthy{job="h",tenant="default",instance="b",type="process",name="p",namespace="n"}', values: '1x60'}
-      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="p",error_type="restart-limit"}', values: '_x8 1x60'}
+      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="p",namespace="n",error_type="restart-limit"}', values: '_x8 1x60'}
       - {series: 'k8_highlander_workload_unhealthy{job="h",tenant="default",instance="a",type="process",name="p",namespace="n",reason="FailedMount"}', values: '1x60'}
-      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="q",error_type="process-failed"}', values: '0+1x10 10x50'}
-      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="cronjob",name="c",error_type="missed-schedule"}', values: '_x8 1x60'}
+      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="q",namespace="n",error_type="process-failed"}', values: '0+1x10 10x50'}
+      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="cronjob",name="c",namespace="n",error_type="missed-schedule"}', values: '_x8 1x60'}
       - {series: 'k8_highlander_leadership_acquisitions_total{job="h",tenant="default",instance="a"}', values: '0x60'}
     alert_rule_test:
       - {eval_time: 5m, alertname: HighlanderNoLeader, exp_alerts: []}
@@ -25,15 +25,15 @@ tests:
       - {eval_time: 25m, alertname: HighlanderWorkloadUnhealthy, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadGivenUp
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, error_type: restart-limit}, exp_annotations: {summary: "process p is no longer restarted (restart-limit)", description: "It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, namespace: n, error_type: restart-limit}, exp_annotations: {summary: "process n/p is no longer restarted (restart-limit)", description: "It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again."}}]
       - {eval_time: 20m, alertname: HighlanderWorkloadGivenUp, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadCrashing
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: q, error_type: process-failed}, exp_annotations: {summary: "process q keeps failing", description: "`highlander logs q --previous` shows its exit code and last lines."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: q, namespace: n, error_type: process-failed}, exp_annotations: {summary: "process n/q keeps failing", description: "`highlander logs n/q --previous` shows its exit code and last lines."}}]
       - {eval_time: 25m, alertname: HighlanderWorkloadCrashing, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderCronRunLost
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: cronjob, name: c, error_type: missed-schedule}, exp_annotations: {summary: "Cron job c has lost a run (missed-schedule)", description: "Its events say which time was missed, or why the run failed."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: cronjob, name: c, namespace: n, error_type: missed-schedule}, exp_annotations: {summary: "Cron job n/c has lost a run (missed-schedule)", description: "Its events say which time was missed, or why the run failed."}}]
       - {eval_time: 20m, alertname: HighlanderCronRunLost, exp_alerts: []}
   # The disk of b fails for ten minutes, while c is only briefly behind.
   - interval: 30s

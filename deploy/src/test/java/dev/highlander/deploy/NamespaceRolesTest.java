@@ -120,6 +120,22 @@ class NamespaceRolesTest {
         assertThat(command("edit", "workloads -A").output).contains("choose it with -n");
     }
 
+    @Test
+    void aMistypedTenantAffectsNoOtherJobAndEventsAskForTheConsole() throws IOException {
+        create("CronJob", "tidy", "schedule: '0 0 29 2 *'");
+        editor().resource("""
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadProcess
+                metadata: {name: lost, namespace: default, labels: {highlander.plexobject.io/tenant: bleu}}
+                spec: {image: busybox}
+                """).create();
+
+        assertThat(succeeds("view", "workloads")).contains("tidy");
+        assertThat(succeeds("edit", "suspend tidy")).contains("is suspended");
+        assertThat(command("edit", "events").output).contains("needs the console");
+        assertThat(command("edit", "run tidy --for 2024-02-29T00:00:00Z").output).contains("needs the console");
+    }
+
     private KubernetesClient editor() {
         return cluster.client("system:serviceaccount:default:edit", "system:authenticated");
     }

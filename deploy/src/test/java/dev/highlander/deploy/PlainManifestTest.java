@@ -31,7 +31,7 @@ class PlainManifestTest {
             HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",
                             "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false",
-                            "guard.label.enabled", "false"));
+                            "guard.label.enabled", "false", "rbac.keepStatusRole", "false"));
             String text = HEAD + release.manifestText().lines().filter(line -> !OF_HELM.matcher(line).matches())
                     .collect(Collectors.joining("\n", "", "\n"));
             if ("write".equals(System.getProperty("highlander.deploy"))) {

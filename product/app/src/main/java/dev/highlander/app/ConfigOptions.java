@@ -57,6 +57,10 @@ public final class ConfigOptions {
     @Nullable
     String consoleOperateTokens;
 
+    @Option(names = "--console-token-dir", paramLabel = "DIR", description = "A folder with further token files for both roles, named read and operate.")
+    @Nullable
+    String consoleTokenDir;
+
     @Option(names = "--console-tls-dir", paramLabel = "DIR", description = "A directory with the console's tls.crt and tls.key. Default: none, plain HTTP.")
     @Nullable
     String consoleTls;
@@ -115,6 +119,7 @@ public final class ConfigOptions {
         put(flags, "--console-bind", consoleBind);
         put(flags, "--console-read-token-file", consoleReadTokens);
         put(flags, "--console-operate-token-file", consoleOperateTokens);
+        put(flags, "--console-token-dir", consoleTokenDir);
         put(flags, "--console-tls-dir", consoleTls);
         put(flags, "--console-client-ca", consoleClientCa);
         put(flags, "--console-open-metrics", consoleOpenMetrics);

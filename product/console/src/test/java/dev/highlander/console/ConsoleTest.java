@@ -260,7 +260,7 @@ class ConsoleTest {
         metrics.failedOver(second);
         metrics.failoverFailed();
         metrics.operation("process", "heartbeat", "create");
-        metrics.error("process", "heartbeat", "process-failed");
+        metrics.error("process", "heartbeat", "default", "process-failed");
         metrics.retried();
         metrics.recovered();
         metrics.started("process", "heartbeat", second);
@@ -285,7 +285,7 @@ class ConsoleTest {
                 .forEach((kind, names) -> assertThat(names).allSatisfy(
                         name -> assertThat(lines).contains("# TYPE k8_highlander_" + name + " " + kind)));
         assertThat(lines).contains(
-                "k8_highlander_workload_errors_total{error_type=\"process-failed\",name=\"heartbeat\",type=\"process\"} 1.0",
+                "k8_highlander_workload_errors_total{error_type=\"process-failed\",name=\"heartbeat\",namespace=\"default\",type=\"process\"} 1.0",
                 "k8_highlander_cluster_transitions_total{from_cluster=\"primary\",to_cluster=\"secondary\"} 1.0",
                 "k8_highlander_redis_errors_total{error_type=\"timeout\",operation=\"renew\"} 1.0",
                 "k8_highlander_leadership_duration_seconds_bucket{le=\"10.0\"} 1",

@@ -160,6 +160,11 @@ public final class WorkloadController implements AutoCloseable {
         context.registries = registries;
     }
 
+    /** Names the namespace of this controller's pod, where it keeps its notifications if it may. Call it before {@link #lead}. */
+    public void runsIn(String namespace) {
+        context.controllerNamespace = namespace;
+    }
+
     /** Whether the informer cache has synced; nothing is reconciled before. */
     public boolean synced() {
         return context.informers.synced();

@@ -6,6 +6,7 @@ import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.internal.guard.inject.InjectOptions;
 import dev.highlander.workloads.internal.guard.inject.Injector;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
@@ -143,6 +144,45 @@ class NotificationsTest {
 
         assertThat(events()).containsExactly(" LowDisk", " Recovered");
         assertThat(hook.to("ping")).isEmpty();
+    }
+
+    @Test
+    void anotherNamespacesJobOfTheSameNameDoesNotSilenceACheck() {
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB, "{name: backup, namespace: kube-public, image: app, schedule: '@yearly'}"));
+        cluster.apply(WorkloadKind.CRON_JOB, "backup", "image: app, args: [work], backoffLimit: 0, schedule: '@yearly'");
+        cluster.lead();
+        tickUntil(() -> events().size() == 1);
+        WorkloadKey key = new WorkloadKey(WorkloadKind.CRON_JOB, "default", "backup");
+        cluster.leader().orders().run(key);
+        cluster.kubelet.exit(started(1), 3);
+        tickUntil(() -> events().size() == 2 && isDrained());
+        cluster.leader().orders().run(key);
+        cluster.kubelet.exit(started(2), 0);
+        tickUntil(() -> events().size() == 3 && isDrained());
+
+        assertThat(events()).containsExactly(" AmbiguousName", "backup RunFailed", "backup Recovered");
+        assertThat(hook.to("json").getFirst().body()).contains("default, kube-public", "NAMESPACE/NAME");
+        assertThat(hook.to("ping")).map(LoopbackReceiver.Request::uri).containsExactly("/ping/fail?key=secret");
+    }
+
+    @Test
+    void theQueueMovesToTheControllersNamespaceAndOutlivesALeaderThatDoesNotKnowIt() {
+        start("schedule: '@yearly'");
+        hook.status = 500;
+        problems = Map.of(ServerProblem.LOW_DISK, "it is full");
+        tickUntil(() -> !hook.to("json").isEmpty());
+        problems = Map.of();
+        for (String namespace : List.of("kube-system", "default", "kube-system")) {
+            cluster.stopLeader();
+            cluster.standby().runsIn(namespace);
+            cluster.lead();
+            assertThat(isDrained()).isEqualTo(namespace.equals("default"));
+        }
+        hook.status = 200;
+        tickUntil(() -> events().contains(" LowDisk"));
+
+        assertThat(cluster.all(WorkloadRecord.class)).filteredOn("metadata.name", "notifications.default")
+                .extracting("metadata.namespace").containsExactly("kube-system");
     }
 
     private void inject(String yaml) {

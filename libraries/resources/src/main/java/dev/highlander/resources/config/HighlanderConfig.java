@@ -79,16 +79,23 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param tlsDir the directory with {@code tls.crt} and {@code tls.key}; without it the console serves plain HTTP
      * @param clientCa the file of CAs that are trusted for client certificates; requires {@code tlsDir}
      * @param openMetrics whether metrics are served without authentication
+     * @param tokenDir a directory whose files {@code read} and {@code operate} have further tokens
      */
     public record Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
-            Optional<Path> clientCa, boolean openMetrics) {
+            Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir) {
         /** Listens on loopback, without authentication. */
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), false);
 
+        /** Without a directory of tokens. */
+        public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
+                Optional<Path> clientCa, boolean openMetrics) {
+            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, Optional.empty());
+        }
+
         /** Whether authentication is configured. */
         public boolean guarded() {
-            return readTokens.isPresent() || operateTokens.isPresent() || clientCa.isPresent();
+            return readTokens.isPresent() || operateTokens.isPresent() || tokenDir.isPresent() || clientCa.isPresent();
         }
     }
 

@@ -18,6 +18,8 @@ public enum Setting {
     /** A file of bearer tokens for the role {@code operate}. */
     CONSOLE_OPERATE_TOKENS("console.operateTokenFile", "HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE",
             "--console-operate-token-file", ""),
+    /** A directory with further token files, {@code read} and {@code operate}. */
+    CONSOLE_TOKEN_DIR("console.tokenDir", "HIGHLANDER_CONSOLE_TOKEN_DIR", "--console-token-dir", ""),
     /** A directory with {@code tls.crt} and {@code tls.key}. Without it the console serves plain HTTP. */
     CONSOLE_TLS_DIR("console.tlsDir", "HIGHLANDER_CONSOLE_TLS_DIR", "--console-tls-dir", ""),
     /** The CA of client certificates, for mTLS. */

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +44,12 @@ public final class ControllerPods {
      * @throws UserError if there are none, or those of several tenants or namespaces
      */
     public static List<Pod> find(KubernetesClient client, Optional<String> namespace, Optional<String> tenant) {
+        return find(client, namespace, tenant, Set::of);
+    }
+
+    /** The same, but of several sets of controllers it takes the only one whose tenant is among {@code likelyTenants}. */
+    public static List<Pod> find(KubernetesClient client, Optional<String> namespace, Optional<String> tenant,
+            Supplier<Set<String>> likelyTenants) {
         Optional<String> searched = namespace;
         List<Pod> all;
         try {
@@ -56,8 +64,12 @@ public final class ControllerPods {
         Map<String, List<Pod>> groups = all.stream().filter(pod -> tenant.map(tenant(pod)::equals).orElse(true))
                 .collect(Collectors.groupingBy(ControllerPods::options, TreeMap::new, Collectors.toList()));
         if (groups.size() > 1) {
-            throw new UserError("the cluster has several sets of controllers; choose one: "
-                    + String.join(", or ", groups.keySet()));
+            String choices = String.join(", or ", groups.keySet());
+            Set<String> likely = likelyTenants.get();
+            groups.values().removeIf(group -> !likely.contains(tenant(group.getFirst())));
+            if (groups.size() != 1) {
+                throw new UserError("the cluster has several sets of controllers; choose one: " + choices);
+            }
         }
         if (groups.isEmpty()) {
             throw new UserError("no controller pod" + tenant.map(name -> " of tenant " + name).orElse("") + " in "

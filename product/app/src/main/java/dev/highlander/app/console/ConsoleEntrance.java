@@ -33,6 +33,10 @@ public final class ConsoleEntrance {
         List<TokenFile> tokens = new ArrayList<>();
         console.readTokens().ifPresent(file -> tokens.add(tokens("console.readTokenFile", Role.READ, file)));
         console.operateTokens().ifPresent(file -> tokens.add(tokens("console.operateTokenFile", Role.OPERATE, file)));
+        console.tokenDir().ifPresent(folder -> {
+            tokens.add(tokens("console.tokenDir", Role.READ, folder.resolve("read")));
+            tokens.add(tokens("console.tokenDir", Role.OPERATE, folder.resolve("operate")));
+        });
         return Access.by(tokens, console.openMetrics(), clock);
     }
 
@@ -59,6 +63,7 @@ public final class ConsoleEntrance {
         console.readTokens().ifPresent(file -> flags.addAll(List.of("--console-read-token-file", file.toString())));
         console.operateTokens()
                 .ifPresent(file -> flags.addAll(List.of("--console-operate-token-file", file.toString())));
+        console.tokenDir().ifPresent(folder -> flags.addAll(List.of("--console-token-dir", folder.toString())));
         console.tlsDir().ifPresent(folder -> flags.addAll(List.of("--console-tls-dir", folder.toString())));
         console.clientCa().ifPresent(file -> flags.addAll(List.of("--console-client-ca", file.toString())));
         return flags;

@@ -116,6 +116,13 @@ public final class Clusters {
         }
     }
 
+    /** The namespace of this process's pod, if the client uses that pod's service account. */
+    public static Optional<String> podNamespace(KubernetesClient client) {
+        Config config = client.getConfiguration();
+        boolean inCluster = config.getCurrentContext() == null && config.getAutoOAuthToken() != null && Files.isReadable(SERVICE_ACCOUNT);
+        return inCluster ? Optional.ofNullable(client.getNamespace()) : Optional.empty();
+    }
+
     private static Config config(Optional<Path> kubeconfig, Optional<String> context, String setting) {
         try {
             return withTimeouts(context.map(name -> Kubeconfigs.ofContext(kubeconfig, name))

@@ -163,12 +163,13 @@ public final class ControllerView implements StatusSource, LeaderControl {
                         controller.trouble(),
                         configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
                                 .map(refused -> "the changed configuration was rejected: " + refused),
-                        controller.workloads().failure()
-                                .map(why -> "cannot reconcile " + MissingPermission.explain(why)),
                         configMismatch, peerProblem.get(), clockProblem.get(),
                         Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
                                 .filter(_ -> !controller.workloads().synced()
-                                        && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))))
+                                        && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))),
+                        // Any other failure, such as a full quota, is the workload's own, and shows in its status.
+                        controller.workloads().failure().flatMap(MissingPermission::in)
+                                .map(denial -> "cannot reconcile a workload: " + denial))
                 .flatMap(Optional::stream).findFirst().orElse("");
     }
 

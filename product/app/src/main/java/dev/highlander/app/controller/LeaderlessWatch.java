@@ -2,9 +2,11 @@ package dev.highlander.app.controller;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorStatus;
+import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.workloads.WorkloadController;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -25,6 +27,8 @@ final class LeaderlessWatch implements AutoCloseable {
 
     /** How long a leader that stops waits for a successor, and then at most spends on marking. */
     private static final Duration SUCCESSION = Duration.ofSeconds(2);
+    /** Ends within the chart's grace period of 30 s. */
+    private static final Duration LAST_MARKING = Duration.ofSeconds(20);
     private static final Duration SUCCESSION_POLL = Duration.ofMillis(50);
 
     private final Elector elector;
@@ -80,6 +84,29 @@ final class LeaderlessWatch implements AutoCloseable {
             boolean _ = mark(() -> time.since(began).compareTo(SUCCESSION) < 0);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("cannot tell whether another controller has taken over error=\"{}\"", e.toString());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * For any controller that stops. An uninstall takes all rights away at once but the one to write statuses, so no controller can lead any more, or
+     * even read who does.
+     */
+    void markIfUninstalled(Fence fence) {
+        if (!workloads.hasResources()) {
+            return;
+        }
+        try {
+            var _ = fence.highest(lease).toCompletableFuture().get(SUCCESSION.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            if (MissingPermission.in(e).isEmpty()) {
+                LOG.debug("cannot tell whether the controllers were uninstalled", e);
+                return;
+            }
+            LOG.info("the controllers have lost their rights; marking the status of custom resources as unknown");
+            long began = time.nanos();
+            boolean _ = mark(() -> time.since(began).compareTo(LAST_MARKING) < 0);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

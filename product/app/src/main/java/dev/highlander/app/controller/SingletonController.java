@@ -104,6 +104,7 @@ public final class SingletonController implements AutoCloseable {
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
         workloads.pruneFileWorkloads(config.removesUnlisted());
+        Clusters.podNamespace(client).ifPresent(workloads::runsIn);
         workloads.readImagesFrom(GuardImage.registries(config.guard().registries()));
         // Warms up the connection and the classes that a new leader needs to raise the fence.
         store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
@@ -324,6 +325,9 @@ public final class SingletonController implements AutoCloseable {
         clusters.ifPresent(ActiveClusterWatch::close);
         if (led) {
             leaderless.markUnlessSucceeded(store.type() == StorageType.MEMORY);
+        }
+        if (store.type() != StorageType.MEMORY) {
+            leaderless.markIfUninstalled(store.fence());
         }
         afterHandOver.run();
         workloads.close();

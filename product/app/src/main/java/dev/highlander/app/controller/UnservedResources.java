@@ -1,9 +1,14 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.EventBuilder;
@@ -26,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts a Warning event on each custom resource that no controller serves: one that is not this tenant's, and whose status nobody else has
  * brought up to date for {@link #TIMEOUT}. The event's name derives from the resource, so all tenants and leaders together create one.
+ * A resource with a tenant label and no status also gets a status that says so, because an event expires.
  *
  * <p>Run periodically, by one thread at a time.
  */
@@ -76,6 +82,7 @@ final class UnservedResources implements Runnable {
             long since = waitingSince.computeIfAbsent(one.getKey(), _ -> now);
             if (now - since >= TIMEOUT.toNanos() && sent < MAX_EVENTS_PER_RUN && !reported.contains(one.getKey())) {
                 report(one.getKey(), one.getValue());
+                writeStatus(one.getValue());
                 reported.add(one.getKey());
                 sent++;
             }
@@ -116,6 +123,28 @@ final class UnservedResources implements Runnable {
                         MissingPermission.explain(String.valueOf(e.getMessage())));
                 default -> throw e;
             }
+        }
+    }
+
+    /** It leaves {@code observedGeneration} unset, and the resource's own controller overwrites it. */
+    private void writeStatus(WorkloadResource resource) {
+        // One without a label may only supply the spec of an entry in another tenant's config file.
+        if (resource.getStatus() != null || new MarkedObject(resource).label(Marks.TENANT).isEmpty()) {
+            return;
+        }
+        String message = remedy(resource);
+        Condition condition = new Condition(Condition.HEALTHY, Condition.Status.False, REASON, message,
+                clock.instant().truncatedTo(ChronoUnit.SECONDS).toString(), 0);
+        Map<String, Object> patch = Map.of("metadata", Map.of("resourceVersion", resource.getMetadata().getResourceVersion()),
+                "status", Map.of("phase", Phase.Pending, "active", false, "healthy", false, "lastError", message,
+                        "conditions", List.of(condition)));
+        try {
+            int _ = new ApiRequests(client).merge(ObjectName.of(resource).path() + "/status", patch);
+        } catch (KubernetesClientException e) {
+            if (!ApiErrors.isPermanent(e)) {
+                throw e;
+            }
+            LOG.info("an unserved resource gets no status workload=\"{}\" error=\"{}\"", resource.key(), ApiErrors.message(e));
         }
     }
 

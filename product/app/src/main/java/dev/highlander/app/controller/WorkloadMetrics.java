@@ -54,13 +54,13 @@ final class WorkloadMetrics implements WorkloadListener {
 
     @Override
     public void failed(WorkloadKey key, String type) {
-        metrics.error(key.kind().type(), key.name(), type);
+        metrics.error(key.kind().type(), key.name(), key.namespace(), type);
         metrics.retried();
     }
 
     @Override
     public void broke(WorkloadKey key, String type) {
-        metrics.error(key.kind().type(), key.name(), type);
+        metrics.error(key.kind().type(), key.name(), key.namespace(), type);
     }
 
     @Override

@@ -146,6 +146,7 @@ public final class DoctorCommand implements Callable<Integer> {
             report.run("controllers",
                     new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
             report.run("crds", new CrdCheck(client));
+        report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
             report.run("gates", new GateCheck(client, namespace));
             checkFailover(loaded, client, report);
         }
@@ -246,10 +247,12 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("cluster", new ClusterCheck(client, config.namespace()));
         report.run("permissions", new PermissionCheck(client, config));
         report.run("crds", new CrdCheck(client));
+        report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
         report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
         report.run("gates", new GateCheck(client, config.namespace()));
         if (!config.notifications().receivers().isEmpty()) {
-            report.run("notify", new NotificationCheck(client, config.namespace(), config.tenant(),
+            report.run("notify", new NotificationCheck(client, Clusters.podNamespace(client).orElse(config.namespace()),
+ config.namespace(), config.tenant(),
                     config.notifications().receivers())::findings);
         }
         return Optional.of(client);

@@ -52,7 +52,8 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
                     .ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
             installed.namespaceOf(name).or(() -> Optional.of("default").filter(_ -> installed.embedded()))
                     .ifPresent(
-                            found -> findings.addAll(new NotificationCheck(client, found, name, List.of()).findings()));
+                            found -> findings.addAll(new NotificationCheck(client,
+ its.isEmpty() ? found : its.getFirst().getMetadata().getNamespace(), found, name, List.of()).findings()));
         });
         return findings;
     }

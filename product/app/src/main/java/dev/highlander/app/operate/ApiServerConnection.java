@@ -34,11 +34,11 @@ final class ApiServerConnection implements ConsoleClient.Connection {
     }
 
     /** Throws {@link UserError} if the caller may not read the namespace. The caller closes the client. */
-    static ApiServerConnection open(KubernetesClient client, String namespace, Optional<String> tenant)
+    static ApiServerConnection open(KubernetesClient client, String namespace, Optional<String> tenant, WorkloadSelection selection)
             throws InterruptedException {
         SystemTime time = new SystemTime("cli-time");
         try {
-            return new ApiServerConnection(client, NamespaceSurvey.read(client, namespace, tenant), time);
+            return new ApiServerConnection(client, NamespaceSurvey.read(client, namespace, tenant, selection), time);
         } catch (InterruptedException | RuntimeException e) {
             time.close();
             if (e instanceof KubernetesClientException failure) {

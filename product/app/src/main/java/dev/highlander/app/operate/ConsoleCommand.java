@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -24,10 +25,11 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         mixins(ControllerNamespace.class).flatMap(options -> options.selected().stream())
                 .forEach(target::defaultControllerNamespace);
+        List<NamespaceOptions> namespaces = Stream.concat(mixins(NamespaceOptions.class), mixins(WorkloadChoice.class).map(choice -> choice.namespace)).toList();
+        namespaces.forEach(target::select);
         selection().ifPresent(target::allowApiServer);
         try (ConsoleClient console = target.client(System.getenv(), err())) {
-            Stream.concat(mixins(NamespaceOptions.class), mixins(WorkloadChoice.class).map(choice -> choice.namespace))
-                    .forEach(options -> options.defaultTo(target.defaultNamespace()));
+            namespaces.forEach(options -> options.defaultTo(target.defaultNamespace()));
             int code = ask(console);
             out().flush();
             return code;

@@ -80,7 +80,8 @@ final class ConsoleTarget {
     String tenant;
 
     private boolean usesCluster;
-    private Optional<WorkloadSelection> selection = Optional.empty();
+    private WorkloadSelection selection = new WorkloadSelection(List.of(), new NamespaceOptions());
+    private boolean needsConsole = true;
     private Optional<String> defaultNamespace = Optional.empty();
 
     /**
@@ -134,17 +135,26 @@ final class ConsoleTarget {
         KubernetesClient client = Clusters.open(Optional.ofNullable(kubeconfig), Optional.ofNullable(context));
         defaultNamespace = Optional.of(KubectlPlugin.namespace(client)).filter(_ -> KubectlPlugin.isActive());
         PortForwards console = new PortForwards(client, Optional.ofNullable(controllerNamespace),
-                Optional.ofNullable(tenant), resolved);
-        if (selection.isEmpty()) {
-            return new ConsoleClient(console);
-        }
-        return new ConsoleClient(new ClusterRoute(console, () -> ApiServerConnection.open(client,
-                selection.orElseThrow().namespace(KubectlPlugin.namespace(client), err), Optional.ofNullable(tenant))));
+                Optional.ofNullable(tenant), () -> NamespaceTenants.find(client, selection), resolved);
+        return new ConsoleClient(new ClusterRoute(console, () -> {
+            if (needsConsole) {
+                throw new UserError("this command needs the console, and cannot use the API server instead;"
+                        + " with rights in one namespace, ask an administrator for the console's --url and a token");
+            }
+            return ApiServerConnection.open(client, selection.namespace(KubectlPlugin.namespace(client), err),
+                    Optional.ofNullable(tenant), selection);
+        }));
     }
 
-    /** Lets {@link #client} reach these workloads through the API server, if the console is out of reach. */
+    /** Lets {@link #client} choose among several tenants by the namespace of workloads. */
+    void select(NamespaceOptions namespace) {
+        selection = new WorkloadSelection(List.of(), namespace);
+    }
+
+    /** The same, and lets it reach these workloads through the API server, if the console is out of reach. */
     void allowApiServer(WorkloadSelection workloads) {
-        selection = Optional.of(workloads);
+        selection = workloads;
+        needsConsole = false;
     }
 
     /**

@@ -2,8 +2,6 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.resources.WorkloadKind;
-import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.render.MarkedObject;
@@ -27,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a controller knows from its configuration, as far as a namespace's objects show it.
@@ -47,13 +47,11 @@ record NamespaceSurvey(String namespace, String tenant, String cluster, Set<Work
      * @throws KubernetesClientException if one cannot be listed
      * @throws UserError if the custom resources have several tenants, and none is chosen
      */
-    static NamespaceSurvey read(KubernetesClient client, String namespace, Optional<String> chosen) {
+    static NamespaceSurvey read(KubernetesClient client, String namespace, Optional<String> chosen, WorkloadSelection selection) {
         Map<WorkloadKey, String> tenants = new HashMap<>();
-        for (WorkloadKind kind : WorkloadKind.values()) {
-            for (WorkloadResource resource : client.resources(CustomResources.type(kind)).inNamespace(namespace).list()
-                    .getItems()) {
-                tenants.put(resource.key(), new MarkedObject(resource).label(Marks.TENANT));
-            }
+        List<WorkloadResource> resources = NamespaceTenants.list(client, namespace);
+        for (WorkloadResource resource : resources) {
+            tenants.put(resource.key(), new MarkedObject(resource).label(Marks.TENANT));
         }
         String cluster = DEFAULT;
         for (Class<? extends HasMetadata> type : MAIN_OBJECTS) {
@@ -68,7 +66,8 @@ record NamespaceSurvey(String namespace, String tenant, String cluster, Set<Work
         OTHER_OBJECTS.forEach(type -> listOne(client, type, namespace));
 
         tenants.values().removeIf(String::isEmpty);
-        TreeSet<String> found = new TreeSet<>(tenants.values());
+        TreeSet<String> found = NamespaceTenants.deciding(resources, selection).stream()
+ .flatMap(resource -> Stream.ofNullable(tenants.get(resource.key()))).collect(Collectors.toCollection(TreeSet::new));
         if (chosen.isEmpty() && found.size() > 1) {
             throw new UserError("namespace " + namespace + " has workloads of several tenants; choose one: --tenant "
                     + String.join(", or --tenant ", found));

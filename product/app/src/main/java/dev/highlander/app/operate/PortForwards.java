@@ -3,6 +3,7 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.app.operate.ConsoleClient.Connection;
+import dev.highlander.resources.config.Setting;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -16,10 +17,13 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -40,26 +44,29 @@ final class PortForwards implements ConsoleClient.Connector {
     private final KubernetesClient client;
     private final Optional<String> namespace;
     private final Optional<String> tenant;
+    private final Supplier<Set<String>> likelyTenants;
     private final ConsoleTarget.Resolved given;
     private boolean foundReadyPod;
 
     /**
      * Closes the client when it is closed.
      *
+     * @param likelyTenants chooses among several sets of controllers
      * @param given the user's credentials; its address is ignored
      */
     PortForwards(KubernetesClient client, Optional<String> namespace, Optional<String> tenant,
-            ConsoleTarget.Resolved given) {
+ Supplier<Set<String>> likelyTenants, ConsoleTarget.Resolved given) {
         this.client = client;
         this.namespace = namespace;
         this.tenant = tenant;
+        this.likelyTenants = likelyTenants;
         this.given = given;
     }
 
     @Override
     public Connection connect() throws InterruptedException {
         try {
-            List<Pod> pods = ControllerPods.find(client, namespace, tenant);
+            List<Pod> pods = ControllerPods.find(client, namespace, tenant, likelyTenants);
             foundReadyPod = pods.stream().anyMatch(pod -> new PodFacts(pod).ready());
             return choose(pods);
         } catch (KubernetesClientException e) {
@@ -151,12 +158,28 @@ final class PortForwards implements ConsoleClient.Connector {
                         + "; check that the pod is ready, and that you may `get` and `create` pods/portforward in its namespace"));
     }
 
+    /** A team may be allowed to read its tenant's tokens, but not the common ones. */
     private String token(Pod pod) {
-        return Stream.of(ConsoleTarget.OWN_TOKENS, "HIGHLANDER_CONSOLE_READ_TOKEN_FILE")
-                .flatMap(variable -> ControllerPods.variable(pod, variable).stream())
-                .flatMap(file -> read(pod, file, "give the console's token with --token-file or HIGHLANDER_TOKEN")
-                        .flatMap(ConsoleTarget::firstToken).stream())
-                .findFirst().orElse("");
+        List<String> files = new ArrayList<>();
+        ControllerPods.variable(pod, ConsoleTarget.OWN_TOKENS).ifPresent(files::add);
+        ControllerPods.variable(pod, Setting.CONSOLE_TOKEN_DIR.variable()).ifPresent(folder -> files.add(folder + "/operate"));
+        ControllerPods.variable(pod, Setting.CONSOLE_READ_TOKENS.variable()).ifPresent(files::add);
+        UserError refusal = null;
+        for (String file : files) {
+            try {
+                Optional<String> token = read(pod, file, "give the console's token with --token-file or HIGHLANDER_TOKEN")
+                        .flatMap(ConsoleTarget::firstToken);
+                if (token.isPresent()) {
+                    return token.get();
+                }
+            } catch (UserError e) {
+                refusal = e;
+            }
+        }
+        if (refusal != null) {
+            throw refusal;
+        }
+        return "";
     }
 
     private String certificates(Pod pod, String folder) {

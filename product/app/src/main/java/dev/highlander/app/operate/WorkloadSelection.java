@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 
 /** The workloads that a command line names; all if {@code names} is empty. */
 record WorkloadSelection(List<String> names, NamespaceOptions options) {
@@ -16,9 +17,7 @@ record WorkloadSelection(List<String> names, NamespaceOptions options) {
     String namespace(String ofContext, PrintWriter err) {
         String unnamed = options.explicit().orElse(ofContext);
         List<String> namespaces = names.stream()
-                .map(name -> name.contains("/") && WorkloadStatusView.Kind.ofPrefix(name).isEmpty()
-                        ? name.substring(0, name.indexOf('/'))
-                        : unnamed)
+                .map(name -> namespaceIn(name).orElse(unnamed))
                 .distinct().toList();
         if (options.all || namespaces.size() > 1) {
             throw new UserError("without a console, a command covers one namespace; choose it with -n");
@@ -33,5 +32,20 @@ record WorkloadSelection(List<String> names, NamespaceOptions options) {
             err.flush();
         }
         return namespace;
+    }
+
+    /** The first namespace that the command line itself names. */
+    Optional<String> explicitNamespace() {
+        return names.stream().flatMap(name -> namespaceIn(name).stream()).findFirst().or(options::explicit);
+    }
+
+    boolean hasName(String workload) {
+        return names.stream().anyMatch(name -> name.equals(workload) || name.endsWith("/" + workload));
+    }
+
+    private static Optional<String> namespaceIn(String name) {
+        return name.contains("/") && WorkloadStatusView.Kind.ofPrefix(name).isEmpty()
+                ? Optional.of(name.substring(0, name.indexOf('/')))
+                : Optional.empty();
     }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Main;
 import dev.highlander.app.UserError;
+import dev.highlander.app.Version;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.SystemTime;
@@ -17,6 +18,7 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -39,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Complete controllers with their config files, against a real API server. */
 @Timeout(180)
@@ -155,6 +159,21 @@ class ConfiguredControllersTest {
             assertThat(event.getType()).isEqualTo("Warning");
             assertThat(event.getMessage()).contains("start a controller with --tenant gone");
         });
+        assertThat(all.get().getLast().getStatus().lastError()).contains("--tenant gone");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"99.0.0, NEWER", "100.0.0-rc.1, NEWER", "0.7.10, CURRENT", "'', CURRENT"})
+    void onlyTheCrdOfANewerReleaseIsKept(String release, Definitions.State afterwards) throws Exception {
+        GenericKubernetesResource other = CustomResources.definitions(CustomResources.GROUP).getFirst();
+        other.getMetadata().setAnnotations(Map.of(CustomResources.RELEASE_ANNOTATION, release));
+        other.<List<String>>get("spec", "names", "shortNames").add("other");
+        client.resource(other).create();
+        Definitions.install(client, CustomResources.GROUP);
+
+        GenericKubernetesResource own = CustomResources.definitions(CustomResources.GROUP).getFirst();
+        assertThat(Definitions.state(client, own)).isEqualTo(afterwards);
+        assertThat(Version.text()).startsWith(own.getMetadata().getAnnotations().get(CustomResources.RELEASE_ANNOTATION));
     }
 
     @Test

@@ -43,7 +43,7 @@ class NotificationCheckTest {
                 .build());
         try (TestCluster cluster = TestCluster.start()) {
             KubernetesClient client = cluster.client();
-            NotificationCheck check = new NotificationCheck(client, "default", "default", List.of());
+            NotificationCheck check = new NotificationCheck(client, "system", "default", "default", List.of());
             assertThat(check.findings()).isEmpty();
             CustomResources.definitions(CustomResources.GROUP)
                     .forEach(definition -> client.resource(definition).create());

@@ -29,7 +29,7 @@ public final class HighlanderMetrics {
             .classicUpperBounds(0.05, 0.1, 0.25, 0.5, 1, 6, 11, 16, 21, 26, 31, 36, 41, 46).register(registry);
     private final Counter operations = counter("workload_operations", "Writes made for workloads.", "type", "name",
             "operation");
-    private final Counter errors = counter("workload_errors", "Workload errors, by type.", "type", "name",
+    private final Counter errors = counter("workload_errors", "Workload errors, by type.", "type", "name", "namespace",
             "error_type");
     private final Counter retries = counter("workload_retry_attempts",
             "Reconciliations that were retried after a failure.");
@@ -123,9 +123,14 @@ public final class HighlanderMetrics {
         operations.labelValues(type, name, operation).inc();
     }
 
-    /** Counts an error of a workload. */
+    /** Counts an error of a workload whose namespace is not known. */
     public void error(String type, String name, String errorType) {
-        errors.labelValues(type, name, errorType).inc();
+        error(type, name, "", errorType);
+    }
+
+    /** Counts an error of a workload. */
+    public void error(String type, String name, String namespace, String errorType) {
+        errors.labelValues(type, name, namespace, errorType).inc();
     }
 
     /** An attempt of a workload's program has ended. */

@@ -96,6 +96,8 @@ public final class ControllerContext implements AutoCloseable {
     public final OutageEstimates outages;
     public final Verdicts verdicts;
     private final ReferencedResources references;
+    /** The namespace of this controller's pod; the tenant's if it runs outside the cluster. */
+    public volatile String controllerNamespace;
     /** Empty if this controller runs outside the cluster. */
     public volatile Supplier<List<Pod>> controllerPods = List::of;
     /** Set before the controller leads, if it may ask any. */
@@ -114,6 +116,7 @@ public final class ControllerContext implements AutoCloseable {
         this.time = time;
         this.listener = listener;
         this.access = access;
+        controllerNamespace = settings.namespace();
         informers = newInformers(access, settings);
         // The caches ask the desired states what to keep, and the desired states read the caches.
         CompletableFuture<DesiredStates> desiredLater = new CompletableFuture<>();

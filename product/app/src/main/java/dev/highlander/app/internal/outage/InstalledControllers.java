@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The controllers that run in a cluster, with the settings that their pods and ConfigMaps show. */
@@ -68,6 +70,12 @@ public final class InstalledControllers {
     /** The {@code namespace} setting of a tenant's controllers, if they were found and it can be read. */
     public Optional<String> namespaceOf(String tenant) {
         return known.stream().filter(settings -> settings.tenant.equals(tenant)).map(Settings::namespace).findFirst();
+    }
+
+    /** The tenants that serve a namespace's unlabelled workloads. */
+    public Set<String> tenantsOf(String namespace) {
+        return known.stream().filter(settings -> settings.allNamespaces || settings.namespace.equals(namespace))
+                .map(Settings::tenant).collect(Collectors.toSet());
     }
 
     /** Whether this is the cluster of {@code highlander up}, whose controller runs in no pod and is assumed to serve everything. */

@@ -175,3 +175,13 @@ nodeStatus:
 spread:
   - for: moving controllers apart that a drain has left on one node
     rule: {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
+
+# In the controllers' namespace, unless `write` covers it. Without it, that record stays in the tenant's namespace.
+notifications:
+  - for: the record of notifications
+    rule: {apiGroups: [highlander.plexobject.io], resources: [workloadrecords], verbs: [get, create, update]}
+
+# The part of `write` that outlasts `helm uninstall`.
+status:
+  - for: marking each status as unknown when the controllers stop for good
+    rule: {apiGroups: [highlander.plexobject.io], resources: [workloadprocesses/status, workloadcronjobs/status, workloadservices/status, workloadpersistents/status], verbs: [patch]}

@@ -10,7 +10,8 @@ enum NoticeType {
     ConfigRejected("config file rejected"), LowDisk("low on disk space"), LowMemory("low on memory"),
     ServerUnreachable("server unreachable"),
     DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ"),
-    RunOutput("printed output");
+    RunOutput("printed output"),
+    AmbiguousName("ambiguous workload name");
 
     final String label;
 

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,8 @@ public final class Notifier {
     private final Dispatcher dispatcher = new Dispatcher();
     private final List<String> misrouted = new ArrayList<>();
     private Map<String, String> unmatched = Map.of();
+    private final Map<String, String> ambiguous = new TreeMap<>();
+    /** What this term has stored. Its first write is never skipped, because that may move the record. */
     private Optional<NotificationState> stored = Optional.empty();
     private long enabled;
     private long scanned;
@@ -93,39 +96,65 @@ public final class Notifier {
     }
 
     private void load(long now) {
-        stored = store.load();
-        stored.ifPresent(state -> {
+        Optional<NotificationState> found = store.load();
+        found.ifPresent(state -> {
             marks.putAll(state.marks());
             dispatcher.restore(state.outboxes());
         });
-        enabled = stored.map(NotificationState::enabled).orElse(now);
+        enabled = found.map(NotificationState::enabled).orElse(now);
     }
 
     private void scan(NotificationConfig settings, long now) {
         Set<WorkloadKey> keys = observer.keys();
-        marks.keySet().removeIf(observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name)));
+        List<String> ofReceivers = settings.receivers().stream().map(Notifier::markName).toList();
+        marks.keySet().removeIf(observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name) && !ofReceivers.contains(name)));
         misrouted.clear();
         unmatched = Routing.unmatched(settings.receivers(), keys);
+        AmbiguousNames names = new AmbiguousNames(keys);
+        scanReceivers(settings.receivers(), names, now);
         for (WorkloadKey key : keys) {
             try {
-                scan(key, settings, now);
+                scan(key, names.contains(key.name()), settings, now);
             } catch (RuntimeException e) {
                 log.warn("cannot check for notifications workload=\"{}\" error=\"{}\"", key, ApiErrors.message(e));
             }
         }
     }
 
-    private void scan(WorkloadKey key, NotificationConfig settings, long now) {
+    private void scan(WorkloadKey key, boolean isAmbiguous, NotificationConfig settings, long now) {
         String name = WorkloadObserver.name(key);
         Routing routing = Routing.of(settings.receivers(), observer.annotation(key));
         if (routing.namesUnknownReceiver() && misrouted.size() < MAX_MISROUTED) {
             misrouted.add(name);
         }
-        List<Receiver> receivers = routing.receivers(key);
+        List<Receiver> receivers = new ArrayList<>(routing.receivers(key));
+        List<Receiver> restricted = receivers.stream().filter(receiver -> isAmbiguous && routing.isByBareName(receiver, key)).toList();
+        receivers.removeAll(restricted);
         WorkloadMark mark = marks.getOrDefault(name, WorkloadMark.NONE);
         Observation seen = observer.observe(key, mark, () -> receivers.stream().anyMatch(Receiver::includeOutput)
                 && clock.instant().getEpochSecond() - now < LOG_SECONDS, Instant.ofEpochSecond(now));
-        enqueue(name, NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now), receivers, now);
+        NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now);
+        enqueue(name, result, receivers, now);
+        dispatcher.enqueue(AmbiguousNames.restrict(result), restricted, now);
+    }
+
+    /** Reports an ambiguous name to the receiver that lists it, and to the default receivers. */
+    private void scanReceivers(List<Receiver> receivers, AmbiguousNames names, long now) {
+        ambiguous.clear();
+        for (Receiver receiver : receivers) {
+            String cause = names.problemOf(receiver);
+            if (cause != null) {
+                ambiguous.put(receiver.name(), cause);
+                cause += "; " + NotificationState.AMBIGUITY_REMEDY;
+            }
+            WorkloadMark mark = marks.getOrDefault(markName(receiver), WorkloadMark.NONE);
+            enqueue(markName(receiver), NoticeRules.apply(mark, ServerProblem.AMBIGUOUS_NAME, cause, now),
+                    Stream.concat(Routing.defaults(receivers).stream(), Stream.of(receiver)).distinct().toList(), now);
+        }
+    }
+
+    private static String markName(Receiver receiver) {
+        return ServerProblem.AMBIGUOUS_NAME.markName() + ":" + receiver.name();
     }
 
     private void scanServer(Map<ServerProblem, String> problems, List<Receiver> receivers, long now) {
@@ -144,7 +173,7 @@ public final class Notifier {
 
     private void save(long now) {
         NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), dispatcher.outboxes(),
-                List.copyOf(misrouted), unmatched);
+                List.copyOf(misrouted), unmatched, new TreeMap<>(ambiguous));
         if (now < saveNotBefore || (saveNotBefore == 0 && stored.equals(Optional.of(state)))) {
             return;
         }

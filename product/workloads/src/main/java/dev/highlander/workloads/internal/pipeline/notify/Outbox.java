@@ -54,6 +54,13 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
                 error, dropped);
     }
 
+    /** Appends the notices of another outbox that this one lacks. */
+    Outbox followedBy(Outbox later) {
+        Map<String, Entry> byId = new LinkedHashMap<>();
+        Stream.concat(entries.stream(), later.entries.stream()).forEach(entry -> byId.putIfAbsent(entry.notice.id(), entry));
+        return new Outbox(List.copyOf(byId.values()), batch, notBefore, failures, error, dropped);
+    }
+
     /** Drops what is too old or too much, and forms a message if one is due. Not while a request is in flight. */
     Outbox prepare(Receiver receiver, long now) {
         List<Entry> current = receiver.isPing() ? newestOfEachWorkload() : entries;

@@ -34,6 +34,13 @@ record Routing(List<Receiver> all, List<String> chosen) {
                 || receiver.workloads().map(listed -> !Collections.disjoint(listed, names)).orElse(defaults)).toList();
     }
 
+    /** Whether a receiver gets a workload only because it lists its name without a namespace. */
+    boolean isByBareName(Receiver receiver, WorkloadKey key) {
+        List<String> listed = receiver.workloads().orElse(List.of());
+        return !chosen.contains(receiver.name())
+                && names(key).stream().filter(listed::contains).toList().equals(List.of(key.name()));
+    }
+
     boolean namesUnknownReceiver() {
         return chosen.stream()
                 .anyMatch(name -> !name.equals(NONE) && all.stream().map(Receiver::name).noneMatch(name::equals));

@@ -3,7 +3,7 @@ package dev.highlander.workloads.internal.pipeline.notify;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** A problem of a server's process or machine, which belongs to no workload. */
+/** A problem of a server's process, machine or settings, which belongs to no workload. */
 public enum ServerProblem {
     CONFIG_REJECTED(NoticeType.ConfigRejected, "the config file is accepted again"),
     CHANGES_LOST(NoticeType.ChangesLost, "the database has lost no further changes"),
@@ -12,7 +12,8 @@ public enum ServerProblem {
     SERVER_UNREACHABLE(NoticeType.ServerUnreachable, "the servers reach each other again"),
     CLOCK_SKEW(NoticeType.ClockSkew, "the clocks of the running servers agree again"),
     CONFIG_MISMATCH(NoticeType.ConfigMismatch, "the running servers have the same workloads again"),
-    DATABASE_UNAVAILABLE(NoticeType.DatabaseUnavailable, "the database is available again");
+    DATABASE_UNAVAILABLE(NoticeType.DatabaseUnavailable, "the database is available again"),
+    AMBIGUOUS_NAME(NoticeType.AmbiguousName, "each name that the receiver lists matches one namespace again");
 
     final NoticeType type;
     final String recovery;

@@ -2,14 +2,17 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,8 +26,13 @@ import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the state as gzipped JSON in an annotation of the WorkloadRecord {@code notifications.TENANT}, which no informer selects. */
-public record StateStore(ApiReader reader, String namespace, String tenant) {
+/**
+ * Keeps the state as gzipped JSON in an annotation of the WorkloadRecord {@code notifications.TENANT}, which no informer selects.
+ *
+ * <p>The state has causes and output of every namespace, so it belongs in the controllers' own. It stays in the tenant's namespace, where version
+ * 0.7.0 has it, only while they may not write records in theirs.
+ */
+public record StateStore(ApiReader reader, String controllerNamespace, String tenantNamespace, String tenant) {
     private static final Logger log = LoggerFactory.getLogger(StateStore.class);
     private static final String ANNOTATION = "highlander.plexobject.io/notifications-v1";
     private static final int MAX_JSON_BYTES = 16 << 20;
@@ -34,12 +42,42 @@ public record StateStore(ApiReader reader, String namespace, String tenant) {
 
     /** Empty if there is none, or if it is damaged. */
     public Optional<NotificationState> load() {
-        return record().map(found -> new MarkedObject(found).annotation(ANNOTATION)).flatMap(StateStore::decode);
+        Optional<NotificationState> unmoved = load(tenantNamespace);
+        if (controllerNamespace.equals(tenantNamespace)) {
+            return unmoved;
+        }
+        Optional<NotificationState> moved = ApiErrors.ifAllowed(() -> load(controllerNamespace)).orElse(Optional.empty());
+        if (moved.isPresent() && unmoved.isPresent()) {
+            // The move was interrupted, or an older version has led since.
+            return Optional.of(unmoved.get().including(moved.get()));
+        }
+        return moved.isPresent() ? moved : unmoved;
+    }
+
+    private Optional<NotificationState> load(String namespace) {
+        return record(namespace).map(found -> new MarkedObject(found).annotation(ANNOTATION)).flatMap(StateStore::decode);
     }
 
     void save(ApiWriter api, NotificationState state) {
+        if (controllerNamespace.equals(tenantNamespace)) {
+            save(api, state, tenantNamespace);
+            return;
+        }
+        try {
+            save(api, state, controllerNamespace);
+        } catch (KubernetesClientException e) {
+            if (MissingPermission.in(e).isEmpty()) {
+                throw e;
+            }
+            save(api, state, tenantNamespace);
+            return;
+        }
+        record(tenantNamespace).ifPresent(api::delete);
+    }
+
+    private void save(ApiWriter api, NotificationState state, String namespace) {
         WorkloadRecord next = new WorkloadRecord();
-        next.setMetadata(new ObjectMetaBuilder(record().map(WorkloadRecord::getMetadata).orElseGet(ObjectMeta::new))
+        next.setMetadata(new ObjectMetaBuilder(record(namespace).map(WorkloadRecord::getMetadata).orElseGet(ObjectMeta::new))
                 .withNamespace(namespace).withName(name())
                 .addToLabels(Marks.TENANT, tenant).addToAnnotations(ANNOTATION, encode(state)).build());
         api.compareAndSwap(next);
@@ -65,7 +103,7 @@ public record StateStore(ApiReader reader, String namespace, String tenant) {
         }
     }
 
-    private Optional<WorkloadRecord> record() {
+    private Optional<WorkloadRecord> record(String namespace) {
         return reader.get(WorkloadRecord.class, namespace, name());
     }
 

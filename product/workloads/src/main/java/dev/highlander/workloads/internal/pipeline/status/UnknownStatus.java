@@ -73,6 +73,11 @@ public final class UnknownStatus {
         try {
             client.resource(resource).subresource("status").patch(MERGE, patch.toString());
         } catch (KubernetesClientException e) {
+            // One namespace that denies the write must not keep the others from being marked.
+            if (e.getCode() == 403) {
+                log.info("status not marked unknown workload=\"{}\" error=\"{}\"", resource.key(), ApiErrors.message(e));
+                return;
+            }
             if (!ApiErrors.isConflict(e)) {
                 throw e;
             }

@@ -71,7 +71,7 @@ class OutboxTest {
                     OutputThrottle.NONE));
         }
         NotificationState state = new NotificationState(1, marks, Map.of("ops", outbox), List.of(),
-                Map.of("ops", "bakup"));
+                Map.of("ops", "bakup"), Map.of());
 
         assertThat(outbox.prepare(CHAT, DAY).dropped().count()).isOne();
         assertThat(StateStore.encode(state).length()).isLessThan(250 * 1024);
