@@ -76,7 +76,8 @@ class TwoTeamsTest {
     @AutoClose
     private final SystemTime time = new SystemTime("test-time");
     private final KubernetesClient admin = cluster.client();
-    private final KubernetesClient account = cluster.client("system:serviceaccount:system:" + RELEASE, "system:authenticated");
+    private final KubernetesClient account = cluster.client("system:serviceaccount:system:" + RELEASE,
+            "system:authenticated");
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     private Path folder;
@@ -93,7 +94,8 @@ class TwoTeamsTest {
         HelmRelease release = HelmRelease.installWithCrds(cluster, RELEASE, "system", SHARED);
         HighlanderConfig config = config("{storageType: lease, port: 0}", Map.of());
         try (OwnershipStore store = OwnershipStores.open(config, () -> account, time, clock);
-                RunningController controller = RunningController.start(new RunningController.Place(account, false, store, Optional::empty),
+                RunningController controller = RunningController.start(
+                        new RunningController.Place(account, false, store, Optional::empty),
                         config, time, clock, _ -> {}, _ -> {})) {
             admin.resource(workload("Process", "red", "template: {spec: {hostNetwork: true}}")).create();
             admin.resource(workload("CronJob", "blue", YEARLY)).create();
@@ -102,11 +104,13 @@ class TwoTeamsTest {
 
             await().atMost(TIMEOUT).untilAsserted(() -> assertThat(controller.trouble()).isEmpty());
             try (InputStream metrics = URI.create(controller.consoleUrl() + "metrics").toURL().openStream()) {
-                assertThat(metrics).asString(StandardCharsets.UTF_8).contains("error_type=\"refused\",name=\"backup\",namespace=\"red\"");
+                assertThat(metrics).asString(StandardCharsets.UTF_8)
+                        .contains("error_type=\"refused\",name=\"backup\",namespace=\"red\"");
             }
             release.uninstall();
             await().atMost(TIMEOUT).untilAsserted(() -> assertThatThrownBy(
-                    () -> new KubernetesFence(account, "default", "default").current()).hasMessageContaining("forbidden"));
+                    () -> new KubernetesFence(account, "default", "default").current())
+                    .hasMessageContaining("forbidden"));
         }
         awaitStatus(WorkloadCronJob.class, "blue", status -> !status.healthy());
     }
@@ -115,8 +119,10 @@ class TwoTeamsTest {
     @CsvSource({"system, system", "kube-public, default"})
     void notificationsWaitInTheControllersNamespaceIfTheyMayWriteThere(String own, String expected) throws Exception {
         HelmRelease _ = HelmRelease.installWithCrds(cluster, RELEASE, "system", SHARED);
-        HighlanderConfig config = config("notifications: {receivers: [{name: ops, format: json, urlEnv: URL}]}", Map.of());
-        try (WorkloadController leader = WorkloadController.start(account, settings(), List.of(), clock, time, new WorkloadListener() {});
+        HighlanderConfig config = config("notifications: {receivers: [{name: ops, format: json, urlEnv: URL}]}",
+                Map.of());
+        try (WorkloadController leader = WorkloadController.start(account, settings(), List.of(), clock, time,
+                new WorkloadListener() {});
                 Sender sender = new Sender(config, "", () -> "", Map.of(), HttpClient.Builder.NO_PROXY, TIMEOUT)) {
             leader.runsIn(own);
             leader.lead(new InstalledRightsTest.OnlyLeader());
@@ -137,26 +143,32 @@ class TwoTeamsTest {
         assertThat(review("red", null, YEARLY)).isEqualTo("allowed");
         assertThat(review("red", null, typo)).startsWith("rejected").contains("spec.schedule");
         assertThat(review("red", YEARLY, YEARLY + mount)).startsWith("rejected").contains("volumeMounts");
-        assertThat(review("red", YEARLY, YEARLY + ", resources: {memoryLimit: 512MB}")).startsWith("rejected").contains("512MB");
-        assertThat(review("red", typo, typo + zone)).startsWith("rejected").contains("Europe/Munich").doesNotContain("spec.schedule");
+        assertThat(review("red", YEARLY, YEARLY + ", resources: {memoryLimit: 512MB}")).startsWith("rejected")
+                .contains("512MB");
+        assertThat(review("red", typo, typo + zone)).startsWith("rejected").contains("Europe/Munich")
+                .doesNotContain("spec.schedule");
         assertThat(review("red", typo, typo + ", suspend: true")).isEqualTo("allowed");
         assertThat(review("red", typo + zone, YEARLY + zone)).startsWith("allowed").contains("Europe/Munich");
         assertThat(review("red", typo + mount, YEARLY + mount)).startsWith("allowed").contains("volumeMounts");
         assertThat(review("red", null, YEARLY + ", later: field")).startsWith("allowed").contains("unknown field");
-        assertThat(review("red", null, YEARLY + ", template: {spec: {hostNetwork: true}}")).startsWith("allowed").contains("PodSecurity");
+        assertThat(review("red", null, YEARLY + ", template: {spec: {hostNetwork: true}}")).startsWith("allowed")
+                .contains("PodSecurity");
         assertThat(review("kube-public", null, YEARLY)).startsWith("allowed").contains("forbidden");
     }
 
     @Test
     void aTenantsTokenOpensOnlyItsOwnConsole() throws Exception {
         HelmRelease release = HelmRelease.install(cluster, RELEASE, "system", TENANTS);
-        List<String> tokens = Stream.of("", "-red", "-blue").map(tenant -> "Bearer " + token(RELEASE + tenant + "-console", "operate")).toList();
+        List<String> tokens = Stream.of("", "-red", "-blue")
+                .map(tenant -> "Bearer " + token(RELEASE + tenant + "-console", "operate")).toList();
         Access before = accessOf("red");
         release.upgrade(Map.of("console.commonTokens", "false"));
         Access after = accessOf("red");
 
-        assertThat(tokens).map(token -> before.role(token, "", Optional.empty()).isPresent()).containsExactly(true, true, false);
-        assertThat(tokens).map(token -> after.role(token, "", Optional.empty()).isPresent()).containsExactly(false, true, false);
+        assertThat(tokens).map(token -> before.role(token, "", Optional.empty()).isPresent()).containsExactly(true,
+                true, false);
+        assertThat(tokens).map(token -> after.role(token, "", Optional.empty()).isPresent()).containsExactly(false,
+                true, false);
     }
 
     @Test
@@ -167,8 +179,10 @@ class TwoTeamsTest {
         admin.rbac().roleBindings().inNamespace("red").delete();
         release.upgrade(Map.of("rbac.namespaces[0]", "blue"));
 
-        assertThat(admin.apps().deployments().inNamespace("system").list().getItems()).extracting("spec.replicas").containsExactly(3, 0);
-        assertThatThrownBy(() -> account.raw("/apis/highlander.plexobject.io/v1/namespaces/kube-public/workloadcronjobs/any/status", "PATCH", "{}"))
+        assertThat(admin.apps().deployments().inNamespace("system").list().getItems()).extracting("spec.replicas")
+                .containsExactly(3, 0);
+        assertThatThrownBy(() -> account.raw(
+                "/apis/highlander.plexobject.io/v1/namespaces/kube-public/workloadcronjobs/any/status", "PATCH", "{}"))
                 .hasMessageContaining("forbidden");
     }
 
@@ -182,24 +196,29 @@ class TwoTeamsTest {
             throw new IOException("no registry");
         });
         JsonNode response = json.readTree(webhooks.respond(json.writeValueAsBytes(review))).path("response");
-        return response.path("allowed").asBoolean() ? "allowed" + response.path("warnings") : "rejected" + response.path("status");
+        return response.path("allowed").asBoolean()
+                ? "allowed" + response.path("warnings")
+                : "rejected" + response.path("status");
     }
 
     /** Mounts the Secrets of a tenant's controller as a kubelet would, and reads its settings. */
     private Access accessOf(String tenant) throws Exception {
         Path root = Files.createTempDirectory(folder, "root");
         Pod pod = new Pod();
-        pod.setSpec(admin.apps().deployments().inNamespace("system").withName(RELEASE + "-" + tenant).require().getSpec().getTemplate().getSpec());
+        pod.setSpec(admin.apps().deployments().inNamespace("system").withName(RELEASE + "-" + tenant).require()
+                .getSpec().getTemplate().getSpec());
         for (VolumeMount mount : ControllerPods.container(pod).getVolumeMounts()) {
             Path directory = Files.createDirectories(Path.of(root + mount.getMountPath()));
             for (String role : List.of("read", "operate")) {
-                Optional<ControllerPods.SecretKey> source = ControllerPods.source(pod, mount.getMountPath() + "/" + role);
+                Optional<ControllerPods.SecretKey> source = ControllerPods.source(pod,
+                        mount.getMountPath() + "/" + role);
                 if (source.isPresent()) {
                     Files.writeString(directory.resolve(role), token(source.get().secret(), role));
                 }
             }
         }
-        Map<String, String> environment = ControllerPods.container(pod).getEnv().stream().filter(variable -> variable.getName().contains("TOKEN"))
+        Map<String, String> environment = ControllerPods.container(pod).getEnv().stream()
+                .filter(variable -> variable.getName().contains("TOKEN"))
                 .collect(Collectors.toMap(EnvVar::getName, variable -> root + variable.getValue()));
         return ConsoleEntrance.settings(config("storageType: lease", environment), clock).access();
     }
@@ -209,9 +228,11 @@ class TwoTeamsTest {
         return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     }
 
-    private void awaitStatus(Class<? extends WorkloadResource> type, String namespace, Predicate<WorkloadStatus> condition) {
+    private void awaitStatus(Class<? extends WorkloadResource> type, String namespace,
+            Predicate<WorkloadStatus> condition) {
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
-                admin.resources(type).inNamespace(namespace).withName("backup").require().getStatus()).isNotNull().matches(condition));
+                admin.resources(type).inNamespace(namespace).withName("backup").require().getStatus()).isNotNull()
+                .matches(condition));
     }
 
     private static GenericKubernetesResource workload(String kind, String namespace, String fields) {
@@ -228,6 +249,7 @@ class TwoTeamsTest {
     }
 
     private static HighlanderConfig config(String text, Map<String, String> environment) throws InvalidConfigException {
-        return ConfigReader.read("config.yaml", text, new ConfigSources(Optional.empty(), environment, Map.of(), "host")).config();
+        return ConfigReader
+                .read("config.yaml", text, new ConfigSources(Optional.empty(), environment, Map.of(), "host")).config();
     }
 }

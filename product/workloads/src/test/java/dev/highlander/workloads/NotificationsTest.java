@@ -148,8 +148,10 @@ class NotificationsTest {
 
     @Test
     void anotherNamespacesJobOfTheSameNameDoesNotSilenceACheck() {
-        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB, "{name: backup, namespace: kube-public, image: app, schedule: '@yearly'}"));
-        cluster.apply(WorkloadKind.CRON_JOB, "backup", "image: app, args: [work], backoffLimit: 0, schedule: '@yearly'");
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: backup, namespace: kube-public, image: app, schedule: '@yearly'}"));
+        cluster.apply(WorkloadKind.CRON_JOB, "backup",
+                "image: app, args: [work], backoffLimit: 0, schedule: '@yearly'");
         cluster.lead();
         tickUntil(() -> events().size() == 1);
         WorkloadKey key = new WorkloadKey(WorkloadKind.CRON_JOB, "default", "backup");

@@ -99,10 +99,12 @@ class UpTest {
         await().atMost(BOUND).untilAsserted(() -> {
             Exposition seen = metrics();
             assertThat(
-                    seen.value("workload_errors_total{error_type=\"process-failed\",name=\"broken\",namespace=\"default\",type=\"process\"}"))
+                    seen.value(
+                            "workload_errors_total{error_type=\"process-failed\",name=\"broken\",namespace=\"default\",type=\"process\"}"))
                     .isEqualTo(2);
             assertThat(
-                    seen.value("workload_errors_total{error_type=\"restart-limit\",name=\"broken\",namespace=\"default\",type=\"process\"}"))
+                    seen.value(
+                            "workload_errors_total{error_type=\"restart-limit\",name=\"broken\",namespace=\"default\",type=\"process\"}"))
                     .isEqualTo(1);
             assertThat(seen.value("workload_operations_total{name=\"broken\",operation=\"create\",type=\"process\"}"))
                     .isEqualTo(2);
@@ -112,7 +114,8 @@ class UpTest {
         });
         await().atMost(BOUND).untilAsserted(() -> {
             assertThat(
-                    metrics().value("workload_errors_total{error_type=\"api-404\",name=\"homeless\",namespace=\"nowhere\",type=\"process\"}"))
+                    metrics().value(
+                            "workload_errors_total{error_type=\"api-404\",name=\"homeless\",namespace=\"nowhere\",type=\"process\"}"))
                     .isPositive();
             assertThat(metrics().value("workload_retry_attempts_total")).isPositive();
             assertThat(data("/api/workloads/homeless").path("lastError").asText())

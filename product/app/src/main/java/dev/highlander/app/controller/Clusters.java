@@ -119,7 +119,8 @@ public final class Clusters {
     /** The namespace of this process's pod, if the client uses that pod's service account. */
     public static Optional<String> podNamespace(KubernetesClient client) {
         Config config = client.getConfiguration();
-        boolean inCluster = config.getCurrentContext() == null && config.getAutoOAuthToken() != null && Files.isReadable(SERVICE_ACCOUNT);
+        boolean inCluster = config.getCurrentContext() == null && config.getAutoOAuthToken() != null
+                && Files.isReadable(SERVICE_ACCOUNT);
         return inCluster ? Optional.ofNullable(client.getNamespace()) : Optional.empty();
     }
 

@@ -135,7 +135,8 @@ final class UnservedResources implements Runnable {
         String message = remedy(resource);
         Condition condition = new Condition(Condition.HEALTHY, Condition.Status.False, REASON, message,
                 clock.instant().truncatedTo(ChronoUnit.SECONDS).toString(), 0);
-        Map<String, Object> patch = Map.of("metadata", Map.of("resourceVersion", resource.getMetadata().getResourceVersion()),
+        Map<String, Object> patch = Map.of("metadata",
+                Map.of("resourceVersion", resource.getMetadata().getResourceVersion()),
                 "status", Map.of("phase", Phase.Pending, "active", false, "healthy", false, "lastError", message,
                         "conditions", List.of(condition)));
         try {
@@ -144,7 +145,8 @@ final class UnservedResources implements Runnable {
             if (!ApiErrors.isPermanent(e)) {
                 throw e;
             }
-            LOG.info("an unserved resource gets no status workload=\"{}\" error=\"{}\"", resource.key(), ApiErrors.message(e));
+            LOG.info("an unserved resource gets no status workload=\"{}\" error=\"{}\"", resource.key(),
+                    ApiErrors.message(e));
         }
     }
 

@@ -49,7 +49,8 @@ record CrdCheck(KubernetesClient client) implements Check {
             problems.add(Finding.warn("of another version: " + String.join(", ", different), APPLY));
         }
         if (!newer.isEmpty()) {
-            problems.add(Finding.warn("of a newer release, whose new fields this version rejects: " + String.join(", ", newer),
+            problems.add(Finding.warn(
+                    "of a newer release, whose new fields this version rejects: " + String.join(", ", newer),
                     "upgrade Highlander; do not apply older CRDs, which would erase those fields from all workloads"));
         }
         if (!unreadable.isEmpty()) {

@@ -146,7 +146,7 @@ public final class DoctorCommand implements Callable<Integer> {
             report.run("controllers",
                     new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
             report.run("crds", new CrdCheck(client));
-        report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
+            report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
             report.run("gates", new GateCheck(client, namespace));
             checkFailover(loaded, client, report);
         }
@@ -252,7 +252,7 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("gates", new GateCheck(client, config.namespace()));
         if (!config.notifications().receivers().isEmpty()) {
             report.run("notify", new NotificationCheck(client, Clusters.podNamespace(client).orElse(config.namespace()),
- config.namespace(), config.tenant(),
+                    config.namespace(), config.tenant(),
                     config.notifications().receivers())::findings);
         }
         return Optional.of(client);

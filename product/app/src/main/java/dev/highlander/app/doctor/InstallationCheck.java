@@ -53,7 +53,8 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
             installed.namespaceOf(name).or(() -> Optional.of("default").filter(_ -> installed.embedded()))
                     .ifPresent(
                             found -> findings.addAll(new NotificationCheck(client,
- its.isEmpty() ? found : its.getFirst().getMetadata().getNamespace(), found, name, List.of()).findings()));
+                                    its.isEmpty() ? found : its.getFirst().getMetadata().getNamespace(), found, name,
+                                    List.of()).findings()));
         });
         return findings;
     }

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Checks whether the URLs and passwords of {@code receivers} can be read, and what a tenant's leader has failed to deliver. Sends nothing, and finds nothing without notifications. */
-record NotificationCheck(KubernetesClient client, String controllerNamespace, String namespace, String tenant, List<Receiver> receivers) {
+record NotificationCheck(KubernetesClient client, String controllerNamespace, String namespace, String tenant,
+        List<Receiver> receivers) {
     private static final String TEST = "repair the receiver or its settings, and run `highlander notify --test`";
 
     List<Finding> findings() {
@@ -21,7 +22,8 @@ record NotificationCheck(KubernetesClient client, String controllerNamespace, St
         receivers.forEach(receiver -> Sender.check(receiver, System.getenv())
                 .ifPresent(error -> problems.add(Finding.warn("receiver " + receiver.name() + ": " + error, TEST))));
         Optional<NotificationState> state = ApiErrors
-                .ifAllowed(new StateStore(new ApiReader(client), controllerNamespace, namespace, tenant)::load).flatMap(found -> found);
+                .ifAllowed(new StateStore(new ApiReader(client), controllerNamespace, namespace, tenant)::load)
+                .flatMap(found -> found);
         if (state.isEmpty()) {
             if (!receivers.isEmpty()) {
                 problems.add(Finding.skip("no record of notifications can be read",
@@ -47,7 +49,8 @@ record NotificationCheck(KubernetesClient client, String controllerNamespace, St
                 .forEach((name, entry) -> problems
                         .add(Finding.warn("receiver " + name + " lists " + entry + ", which matches no workload",
                                 "correct its `workloads`")));
-        state.get().ambiguous().values().forEach(problem -> problems.add(Finding.warn(problem, NotificationState.AMBIGUITY_REMEDY)));
+        state.get().ambiguous().values()
+                .forEach(problem -> problems.add(Finding.warn(problem, NotificationState.AMBIGUITY_REMEDY)));
         return Finding.orOk(problems, "no notification is overdue");
     }
 }

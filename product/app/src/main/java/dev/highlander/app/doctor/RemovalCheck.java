@@ -31,7 +31,8 @@ record RemovalCheck(KubernetesClient client, Instant now) {
         try {
             for (WorkloadKind kind : WorkloadKind.values()) {
                 for (WorkloadKey key : stuck(CustomResources.type(kind))) {
-                    stuck.computeIfAbsent(key.namespace(), _ -> new ArrayList<>()).add(kind.plural() + "/" + key.name());
+                    stuck.computeIfAbsent(key.namespace(), _ -> new ArrayList<>())
+                            .add(kind.plural() + "/" + key.name());
                 }
             }
         } catch (KubernetesClientException e) {
@@ -42,7 +43,8 @@ record RemovalCheck(KubernetesClient client, Instant now) {
         }
         List<Finding> findings = new ArrayList<>();
         stuck.forEach((namespace, names) -> findings.add(Finding.warn(
-                "no controller removes the finalizer of deleted workloads in namespace " + namespace + ", so neither they nor the namespace can go",
+                "no controller removes the finalizer of deleted workloads in namespace " + namespace
+                        + ", so neither they nor the namespace can go",
                 "kubectl patch -n " + namespace + " " + String.join(" ", names)
                         + " --type merge -p '{\"metadata\":{\"finalizers\":null}}'\n"
                         + "next time delete the workloads first, then take the namespace out of the chart's values"
@@ -51,7 +53,8 @@ record RemovalCheck(KubernetesClient client, Instant now) {
     }
 
     private <T extends WorkloadResource> List<WorkloadKey> stuck(Class<T> type) {
-        return PagedList.<T>filter(client.resources(type).inAnyNamespace(), this::isStuck).stream().map(WorkloadResource::key).toList();
+        return PagedList.<T>filter(client.resources(type).inAnyNamespace(), this::isStuck).stream()
+                .map(WorkloadResource::key).toList();
     }
 
     private boolean isStuck(WorkloadResource resource) {
@@ -61,6 +64,7 @@ record RemovalCheck(KubernetesClient client, Instant now) {
         }
         // The finalizer rightly waits for a pod that is still stopping.
         return client.pods().inNamespace(resource.key().namespace()).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .withLabel(Marks.APP, resource.key().name()).list().getItems().stream().noneMatch(Pod::isMarkedForDeletion);
+                .withLabel(Marks.APP, resource.key().name()).list().getItems().stream()
+                .noneMatch(Pod::isMarkedForDeletion);
     }
 }

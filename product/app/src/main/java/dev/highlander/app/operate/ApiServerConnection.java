@@ -34,7 +34,8 @@ final class ApiServerConnection implements ConsoleClient.Connection {
     }
 
     /** Throws {@link UserError} if the caller may not read the namespace. The caller closes the client. */
-    static ApiServerConnection open(KubernetesClient client, String namespace, Optional<String> tenant, WorkloadSelection selection)
+    static ApiServerConnection open(KubernetesClient client, String namespace, Optional<String> tenant,
+            WorkloadSelection selection)
             throws InterruptedException {
         SystemTime time = new SystemTime("cli-time");
         try {

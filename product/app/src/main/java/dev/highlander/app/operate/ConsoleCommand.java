@@ -25,7 +25,9 @@ public abstract class ConsoleCommand implements Callable<Integer> {
     public final Integer call() throws IOException {
         mixins(ControllerNamespace.class).flatMap(options -> options.selected().stream())
                 .forEach(target::defaultControllerNamespace);
-        List<NamespaceOptions> namespaces = Stream.concat(mixins(NamespaceOptions.class), mixins(WorkloadChoice.class).map(choice -> choice.namespace)).toList();
+        List<NamespaceOptions> namespaces = Stream
+                .concat(mixins(NamespaceOptions.class), mixins(WorkloadChoice.class).map(choice -> choice.namespace))
+                .toList();
         namespaces.forEach(target::select);
         selection().ifPresent(target::allowApiServer);
         try (ConsoleClient console = target.client(System.getenv(), err())) {

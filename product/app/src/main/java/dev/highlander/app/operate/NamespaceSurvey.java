@@ -47,7 +47,8 @@ record NamespaceSurvey(String namespace, String tenant, String cluster, Set<Work
      * @throws KubernetesClientException if one cannot be listed
      * @throws UserError if the custom resources have several tenants, and none is chosen
      */
-    static NamespaceSurvey read(KubernetesClient client, String namespace, Optional<String> chosen, WorkloadSelection selection) {
+    static NamespaceSurvey read(KubernetesClient client, String namespace, Optional<String> chosen,
+            WorkloadSelection selection) {
         Map<WorkloadKey, String> tenants = new HashMap<>();
         List<WorkloadResource> resources = NamespaceTenants.list(client, namespace);
         for (WorkloadResource resource : resources) {
@@ -67,7 +68,8 @@ record NamespaceSurvey(String namespace, String tenant, String cluster, Set<Work
 
         tenants.values().removeIf(String::isEmpty);
         TreeSet<String> found = NamespaceTenants.deciding(resources, selection).stream()
- .flatMap(resource -> Stream.ofNullable(tenants.get(resource.key()))).collect(Collectors.toCollection(TreeSet::new));
+                .flatMap(resource -> Stream.ofNullable(tenants.get(resource.key())))
+                .collect(Collectors.toCollection(TreeSet::new));
         if (chosen.isEmpty() && found.size() > 1) {
             throw new UserError("namespace " + namespace + " has workloads of several tenants; choose one: --tenant "
                     + String.join(", or --tenant ", found));

@@ -25,7 +25,8 @@ final class NamespaceTenants {
             return Set.of();
         }
         Set<String> tenants = new TreeSet<>();
-        for (WorkloadResource resource : deciding(ApiErrors.ifAllowed(() -> list(client, namespace)).orElse(List.of()), selection)) {
+        for (WorkloadResource resource : deciding(ApiErrors.ifAllowed(() -> list(client, namespace)).orElse(List.of()),
+                selection)) {
             tenants.add(new MarkedObject(resource).label(Marks.TENANT));
         }
         tenants.remove("");
@@ -42,12 +43,14 @@ final class NamespaceTenants {
 
     /** The resources whose tenant counts: the named ones, or else the served ones, so that one mistyped label affects no other workload. */
     static List<WorkloadResource> deciding(List<WorkloadResource> all, WorkloadSelection selection) {
-        List<WorkloadResource> named = all.stream().filter(resource -> selection.hasName(resource.key().name())).toList();
+        List<WorkloadResource> named = all.stream().filter(resource -> selection.hasName(resource.key().name()))
+                .toList();
         if (!named.isEmpty()) {
             return named;
         }
         List<WorkloadResource> served = all.stream()
-                .filter(resource -> resource.getStatus() != null && resource.getStatus().observedGeneration() > 0).toList();
+                .filter(resource -> resource.getStatus() != null && resource.getStatus().observedGeneration() > 0)
+                .toList();
         return served.isEmpty() ? all : served;
     }
 }

@@ -55,7 +55,7 @@ final class PortForwards implements ConsoleClient.Connector {
      * @param given the user's credentials; its address is ignored
      */
     PortForwards(KubernetesClient client, Optional<String> namespace, Optional<String> tenant,
- Supplier<Set<String>> likelyTenants, ConsoleTarget.Resolved given) {
+            Supplier<Set<String>> likelyTenants, ConsoleTarget.Resolved given) {
         this.client = client;
         this.namespace = namespace;
         this.tenant = tenant;
@@ -162,12 +162,14 @@ final class PortForwards implements ConsoleClient.Connector {
     private String token(Pod pod) {
         List<String> files = new ArrayList<>();
         ControllerPods.variable(pod, ConsoleTarget.OWN_TOKENS).ifPresent(files::add);
-        ControllerPods.variable(pod, Setting.CONSOLE_TOKEN_DIR.variable()).ifPresent(folder -> files.add(folder + "/operate"));
+        ControllerPods.variable(pod, Setting.CONSOLE_TOKEN_DIR.variable())
+                .ifPresent(folder -> files.add(folder + "/operate"));
         ControllerPods.variable(pod, Setting.CONSOLE_READ_TOKENS.variable()).ifPresent(files::add);
         UserError refusal = null;
         for (String file : files) {
             try {
-                Optional<String> token = read(pod, file, "give the console's token with --token-file or HIGHLANDER_TOKEN")
+                Optional<String> token = read(pod, file,
+                        "give the console's token with --token-file or HIGHLANDER_TOKEN")
                         .flatMap(ConsoleTarget::firstToken);
                 if (token.isPresent()) {
                     return token.get();

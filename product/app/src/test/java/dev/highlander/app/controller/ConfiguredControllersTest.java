@@ -173,7 +173,8 @@ class ConfiguredControllersTest {
 
         GenericKubernetesResource own = CustomResources.definitions(CustomResources.GROUP).getFirst();
         assertThat(Definitions.state(client, own)).isEqualTo(afterwards);
-        assertThat(Version.text()).startsWith(own.getMetadata().getAnnotations().get(CustomResources.RELEASE_ANNOTATION));
+        assertThat(Version.text())
+                .startsWith(own.getMetadata().getAnnotations().get(CustomResources.RELEASE_ANNOTATION));
     }
 
     @Test

@@ -41,7 +41,8 @@ final class AdmitStep {
     /** The oldest run is next, but a backfill lets every other go first. */
     private static @Nullable CronAction admit(CronState state) {
         List<Run> waiting = candidates(state);
-        if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy()) || RunLimits.reached(state) != null) {
+        if (waiting.isEmpty() || (!state.policy().allowsOverlap() && state.busy())
+                || RunLimits.reached(state) != null) {
             return null;
         }
         Run next = Collections.min(waiting, Comparator.comparing(Run::isBackfill).thenComparing(Run::runStartedAt));

@@ -130,8 +130,9 @@ public final class LeaderTerm implements AutoCloseable {
 
     /** The error of one workload whose last reconciliation failed; a missing permission, if there is any. */
     public Optional<String> failure() {
-        return failures.entrySet().stream().min(Comparator.comparing(entry -> MissingPermission.in(entry.getValue()).isEmpty()))
-.map(entry -> entry.getKey() + ": " + entry.getValue());
+        return failures.entrySet().stream()
+                .min(Comparator.comparing(entry -> MissingPermission.in(entry.getValue()).isEmpty()))
+                .map(entry -> entry.getKey() + ": " + entry.getValue());
     }
 
     @Override

@@ -22,7 +22,8 @@ class RunLimitsTest {
 
         // The 25th has been pending for ten minutes when the 35th is due.
         assertThat(model.jobs).hasSize(34).isEqualTo(model.admitted);
-        assertThat(model.misses).hasSize(26).allMatch(miss -> miss.contains("25 runs have been pending for 10 minutes"));
+        assertThat(model.misses).hasSize(26)
+                .allMatch(miss -> miss.contains("25 runs have been pending for 10 minutes"));
     }
 
     @ParameterizedTest

@@ -103,7 +103,8 @@ public class LabelWebhooks {
         }
         try {
             WorkloadResource resource = review.workload(review.current(), kind);
-            WorkloadAdmission.Result result = workloads.review(resource, old == null ? null : review.workload(old, kind));
+            WorkloadAdmission.Result result = workloads.review(resource,
+                    old == null ? null : review.workload(old, kind));
             String subject = kind.resourceKind() + " " + resource.getMetadata().getName();
             if (!result.errors().isEmpty()) {
                 return rejection(400, subject + ": " + String.join("; ", result.errors()));

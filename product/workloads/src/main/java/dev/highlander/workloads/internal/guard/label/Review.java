@@ -65,14 +65,16 @@ record Review(String uid, String namespace, boolean dryRun, Scanned current, @Nu
             return Optional.empty();
         }
         return Optional
-                .of("the object has " + object.text.remaining() + " bytes and " + object.tokens + " JSON tokens, expected at most "
+                .of("the object has " + object.text.remaining() + " bytes and " + object.tokens
+                        + " JSON tokens, expected at most "
                         + maxBytes + " and " + maxTokens + " with the label " + InjectedMarks.GUARD
                         + "; move data to a ConfigMap, or use `highlander inject`");
     }
 
     /** A workload's custom resource, without its status, which a newer release may have written. */
     WorkloadResource workload(Scanned scanned, WorkloadKind kind) throws IOException {
-        return ManifestObject.JSON.treeToValue(read(scanned).tree().retain("metadata", "spec"), CustomResources.type(kind));
+        return ManifestObject.JSON.treeToValue(read(scanned).tree().retain("metadata", "spec"),
+                CustomResources.type(kind));
     }
 
     ManifestObject read(Scanned scanned) throws IOException {
@@ -111,7 +113,8 @@ record Review(String uid, String namespace, boolean dryRun, Scanned current, @Nu
         if (current == null || !Owners.isName(namespace)) {
             throw new IOException("expected the review of a namespaced object");
         }
-        return new Review(fields.getOrDefault("uid", ""), namespace, "true".equals(fields.get("dryRun")), current, objects.get("oldObject"));
+        return new Review(fields.getOrDefault("uid", ""), namespace, "true".equals(fields.get("dryRun")), current,
+                objects.get("oldObject"));
     }
 
     /** Moves to the end of an object. */

@@ -47,12 +47,14 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
         if (old == null || found.errors.isEmpty()) {
             return found;
         }
-        Set<String> before = check(old).errors.stream().map(WorkloadAdmission::withoutIndexes).collect(Collectors.toSet());
+        Set<String> before = check(old).errors.stream().map(WorkloadAdmission::withoutIndexes)
+                .collect(Collectors.toSet());
         boolean wasReadable = old.read(new Problems()).isPresent();
         Result result = new Result(new ArrayList<>(), found.warnings);
         for (String error : found.errors) {
             // An error of the old spec may have hidden others. Then only one in a changed field is known to be new.
-            boolean introduced = !before.contains(withoutIndexes(error)) && (wasReadable || isInChangedField(error, resource, old));
+            boolean introduced = !before.contains(withoutIndexes(error))
+                    && (wasReadable || isInChangedField(error, resource, old));
             (introduced ? result.errors : result.warnings).add(error);
         }
         return result;
@@ -64,7 +66,8 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
         Workload workload = resource.read(problems).orElse(null);
         if (workload == null) {
             for (Problem problem : problems.list()) {
-                boolean rejects = problem.severity() == Problem.Severity.ERROR && !problem.expected().startsWith("unknown field");
+                boolean rejects = problem.severity() == Problem.Severity.ERROR
+                        && !problem.expected().startsWith("unknown field");
                 (rejects ? result.errors : result.warnings).add(DesiredStates.withoutLocation(problem));
             }
             return result;
@@ -80,7 +83,8 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
 
     /** Without the guard, which may need a registry. */
     private HasMetadata render(Workload workload) {
-        Rendering rendering = new RenderCache(settings.identity(), settings.guardImage(), false, settings.singleServer(),
+        Rendering rendering = new RenderCache(settings.identity(), settings.guardImage(), false,
+                settings.singleServer(),
                 new WorkloadMemory()).of(workload);
         HasMetadata main = rendering.plain().getFirst().object();
         rendering.safeguards().applyTo(main, rendering.spec());
@@ -92,14 +96,16 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
         ObjectNode tree = ManifestObject.JSON.valueToTree(object);
         // With these labels the fence would ask for a leader's epoch.
         tree.withObject("/metadata/labels").remove(List.of(Marks.MANAGED_BY, Marks.TENANT));
-        KubernetesApi.Response response = api.send("POST", ObjectName.of(object).collection() + "?dryRun=All", tree.toString());
+        KubernetesApi.Response response = api.send("POST", ObjectName.of(object).collection() + "?dryRun=All",
+                tree.toString());
         if (!Set.of(400, 403, 422).contains(response.status())) {
             return;
         }
         JsonNode status = ManifestObject.JSON.readTree(response.body());
         // The denial of an admission policy has the same code, but names no field.
         List<String> fields = status.at("/details/causes").valueStream().filter(cause -> cause.hasNonNull("field"))
-                .map(cause -> "its " + object.getKind() + " would be invalid: " + cause.path("field").asText() + ": " + cause.path("message").asText())
+                .map(cause -> "its " + object.getKind() + " would be invalid: " + cause.path("field").asText() + ": "
+                        + cause.path("message").asText())
                 .toList();
         if (response.status() == 422 && !fields.isEmpty()) {
             invalid.addAll(fields);
@@ -111,7 +117,8 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
     /** An error of the spec begins with its path, such as {@code spec.ports[0].name}. */
     private static boolean isInChangedField(String error, WorkloadResource resource, WorkloadResource old) {
         String[] path = error.split("\\W", 3);
-        return path[0].equals("spec") && !withoutSuspend(resource).path(path[1]).equals(withoutSuspend(old).path(path[1]));
+        return path[0].equals("spec")
+                && !withoutSuspend(resource).path(path[1]).equals(withoutSuspend(old).path(path[1]));
     }
 
     /** An error stays the same when its item moves within a list. */
@@ -120,6 +127,8 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
     }
 
     private static JsonNode withoutSuspend(WorkloadResource resource) {
-        return resource.getSpec() == null ? MissingNode.getInstance() : resource.getSpec().deepCopy().without("suspend");
+        return resource.getSpec() == null
+                ? MissingNode.getInstance()
+                : resource.getSpec().deepCopy().without("suspend");
     }
 }

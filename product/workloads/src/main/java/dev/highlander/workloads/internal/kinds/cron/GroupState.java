@@ -70,7 +70,8 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
     }
 
     private Optional<Job> nextInLine() {
-        Map<String, List<Run>> runs = jobs.stream().map(Run::new).collect(Collectors.groupingBy(run -> workloadOf(run.job())));
+        Map<String, List<Run>> runs = jobs.stream().map(Run::new)
+                .collect(Collectors.groupingBy(run -> workloadOf(run.job())));
         return members.stream().filter(cron -> !cron.isMarkedForDeletion() && !Removal.isOrphaned(cron))
                 .flatMap(cron -> CronState.waiting(cron, runs.getOrDefault(workloadOf(cron), List.of())).stream())
                 .map(Run::job).min(Comparator.comparing((Job job) -> !isHolder(job))

@@ -123,7 +123,9 @@ public final class InformerCache {
     private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
         return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .limit(object -> !new MarkedObject(object).isOf(settings.identity().tenant()), MAX_OF_OTHER_TENANTS)
-                .index(BY_APP, object -> List.of(object.getMetadata().getNamespace() + "/" + new MarkedObject(object).label(Marks.APP)))
+                .index(BY_APP,
+                        object -> List.of(
+                                object.getMetadata().getNamespace() + "/" + new MarkedObject(object).label(Marks.APP)))
                 .feedAll(this::ownWorkload, changed)
                 .start();
     }

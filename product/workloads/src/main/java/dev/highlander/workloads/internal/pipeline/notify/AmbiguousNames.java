@@ -52,6 +52,7 @@ final class AmbiguousNames {
                 .map(ping -> ping.withoutOutput()
                         .withRemark("several namespaces have this name; " + NotificationState.AMBIGUITY_REMEDY))
                 .toList();
-        return new NoticeRules.Result(result.mark(), result.changes().stream().map(Notice::withoutOutput).toList(), failures);
+        return new NoticeRules.Result(result.mark(), result.changes().stream().map(Notice::withoutOutput).toList(),
+                failures);
     }
 }

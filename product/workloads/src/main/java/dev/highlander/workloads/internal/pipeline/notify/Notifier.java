@@ -107,7 +107,8 @@ public final class Notifier {
     private void scan(NotificationConfig settings, long now) {
         Set<WorkloadKey> keys = observer.keys();
         List<String> ofReceivers = settings.receivers().stream().map(Notifier::markName).toList();
-        marks.keySet().removeIf(observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name) && !ofReceivers.contains(name)));
+        marks.keySet().removeIf(
+                observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name) && !ofReceivers.contains(name)));
         misrouted.clear();
         unmatched = Routing.unmatched(settings.receivers(), keys);
         AmbiguousNames names = new AmbiguousNames(keys);
@@ -128,7 +129,8 @@ public final class Notifier {
             misrouted.add(name);
         }
         List<Receiver> receivers = new ArrayList<>(routing.receivers(key));
-        List<Receiver> restricted = receivers.stream().filter(receiver -> isAmbiguous && routing.isByBareName(receiver, key)).toList();
+        List<Receiver> restricted = receivers.stream()
+                .filter(receiver -> isAmbiguous && routing.isByBareName(receiver, key)).toList();
         receivers.removeAll(restricted);
         WorkloadMark mark = marks.getOrDefault(name, WorkloadMark.NONE);
         Observation seen = observer.observe(key, mark, () -> receivers.stream().anyMatch(Receiver::includeOutput)

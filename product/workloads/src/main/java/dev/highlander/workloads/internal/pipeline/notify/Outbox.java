@@ -57,7 +57,8 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
     /** Appends the notices of another outbox that this one lacks. */
     Outbox followedBy(Outbox later) {
         Map<String, Entry> byId = new LinkedHashMap<>();
-        Stream.concat(entries.stream(), later.entries.stream()).forEach(entry -> byId.putIfAbsent(entry.notice.id(), entry));
+        Stream.concat(entries.stream(), later.entries.stream())
+                .forEach(entry -> byId.putIfAbsent(entry.notice.id(), entry));
         return new Outbox(List.copyOf(byId.values()), batch, notBefore, failures, error, dropped);
     }
 

@@ -46,7 +46,8 @@ public record StateStore(ApiReader reader, String controllerNamespace, String te
         if (controllerNamespace.equals(tenantNamespace)) {
             return unmoved;
         }
-        Optional<NotificationState> moved = ApiErrors.ifAllowed(() -> load(controllerNamespace)).orElse(Optional.empty());
+        Optional<NotificationState> moved = ApiErrors.ifAllowed(() -> load(controllerNamespace))
+                .orElse(Optional.empty());
         if (moved.isPresent() && unmoved.isPresent()) {
             // The move was interrupted, or an older version has led since.
             return Optional.of(unmoved.get().including(moved.get()));
@@ -55,7 +56,8 @@ public record StateStore(ApiReader reader, String controllerNamespace, String te
     }
 
     private Optional<NotificationState> load(String namespace) {
-        return record(namespace).map(found -> new MarkedObject(found).annotation(ANNOTATION)).flatMap(StateStore::decode);
+        return record(namespace).map(found -> new MarkedObject(found).annotation(ANNOTATION))
+                .flatMap(StateStore::decode);
     }
 
     void save(ApiWriter api, NotificationState state) {
@@ -77,9 +79,10 @@ public record StateStore(ApiReader reader, String controllerNamespace, String te
 
     private void save(ApiWriter api, NotificationState state, String namespace) {
         WorkloadRecord next = new WorkloadRecord();
-        next.setMetadata(new ObjectMetaBuilder(record(namespace).map(WorkloadRecord::getMetadata).orElseGet(ObjectMeta::new))
-                .withNamespace(namespace).withName(name())
-                .addToLabels(Marks.TENANT, tenant).addToAnnotations(ANNOTATION, encode(state)).build());
+        next.setMetadata(
+                new ObjectMetaBuilder(record(namespace).map(WorkloadRecord::getMetadata).orElseGet(ObjectMeta::new))
+                        .withNamespace(namespace).withName(name())
+                        .addToLabels(Marks.TENANT, tenant).addToAnnotations(ANNOTATION, encode(state)).build());
         api.compareAndSwap(next);
     }
 

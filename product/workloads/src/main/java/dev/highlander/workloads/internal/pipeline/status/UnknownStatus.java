@@ -75,7 +75,8 @@ public final class UnknownStatus {
         } catch (KubernetesClientException e) {
             // One namespace that denies the write must not keep the others from being marked.
             if (e.getCode() == 403) {
-                log.info("status not marked unknown workload=\"{}\" error=\"{}\"", resource.key(), ApiErrors.message(e));
+                log.info("status not marked unknown workload=\"{}\" error=\"{}\"", resource.key(),
+                        ApiErrors.message(e));
                 return;
             }
             if (!ApiErrors.isConflict(e)) {

@@ -42,7 +42,8 @@ class RoutingTest {
     @CsvSource({"backup,'',true", "backup shop/backup,'',false", "backup shop/*,'',false", "backup,check,false"})
     void aNamespaceOrAnAnnotationMakesABareNameUnambiguous(String listed, String annotation, boolean bare) {
         Receiver check = receiver("check", MessageFormat.ping, Optional.of(List.of(listed.split(" "))));
-        assertThat(Routing.of(List.of(check), annotation).isByBareName(check, new WorkloadKey(WorkloadKind.CRON_JOB, "shop", "backup")))
+        assertThat(Routing.of(List.of(check), annotation).isByBareName(check,
+                new WorkloadKey(WorkloadKind.CRON_JOB, "shop", "backup")))
                 .isEqualTo(bare);
     }
 
@@ -50,10 +51,12 @@ class RoutingTest {
     void anAmbiguousNameGetsFailuresButNoOutputAndNoPingOfSuccess() {
         Notice failure = Notice.of(NoticeType.RunFailed, "cronjob/shop/backup", 1, "run 1", "salaries");
         Notice success = Notice.of(NoticeType.RunSucceeded, "cronjob/shop/backup", 2, "run 2", "salaries");
-        NoticeRules.Result result = AmbiguousNames.restrict(new NoticeRules.Result(WorkloadMark.NONE, List.of(failure), List.of(failure, success)));
+        NoticeRules.Result result = AmbiguousNames
+                .restrict(new NoticeRules.Result(WorkloadMark.NONE, List.of(failure), List.of(failure, success)));
 
         assertThat(result.changes()).containsExactly(failure.withoutOutput());
-        assertThat(result.pings()).singleElement().asString().contains("RunFailed", "NAMESPACE/NAME").doesNotContain("salaries");
+        assertThat(result.pings()).singleElement().asString().contains("RunFailed", "NAMESPACE/NAME")
+                .doesNotContain("salaries");
     }
 
     private static Receiver receiver(String name, MessageFormat format, Optional<List<String>> workloads) {
