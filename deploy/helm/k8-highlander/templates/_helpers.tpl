@@ -125,9 +125,15 @@ renders with the old chart's defaults, so the value is missing.
 {{- if and .Values.tenants (not .Values.console.existingSecret) }}yes{{ end }}
 {{- end }}
 
-{{/* Not empty if the given namespace is being deleted. Nothing can be created there, so one object for it would fail the whole upgrade. */}}
+{{/*
+Not empty if a team's namespace, given as (list $ NAME), is being deleted. Nothing can be created there, so one object for it would fail the whole
+upgrade. A look-up fails without the right to get namespaces, so only the upgrade of a release with roles for several teams makes it.
+*/}}
 {{- define "k8-highlander.terminating" -}}
-{{- dig "metadata" "deletionTimestamp" "" (lookup "v1" "Namespace" "" .) }}
+{{- $root := first . }}
+{{- if and $root.Release.IsUpgrade $root.Values.rbac.create (or $root.Values.tenants $root.Values.rbac.namespaces) }}
+{{- dig "metadata" "deletionTimestamp" "" (lookup "v1" "Namespace" "" (last .)) }}
+{{- end }}
 {{- end }}
 
 {{/* The namespaces of the tenants and of rbac.namespaces, as a YAML list. */}}

@@ -13,7 +13,7 @@ metadata:
     {{- include "k8-highlander.labels" $ | nindent 4 }}
 spec:
   {{- /* Without their namespace the controllers cannot become ready, and `helm upgrade --wait` would fail for all tenants. */}}
-  replicas: {{ if and $.Values.tenants (include "k8-highlander.terminating" $group.namespace) }}0{{ else }}{{ include "k8-highlander.replicas" $ }}{{ end }}
+  replicas: {{ if and $.Values.tenants (include "k8-highlander.terminating" (list $ $group.namespace)) }}0{{ else }}{{ include "k8-highlander.replicas" $ }}{{ end }}
   selector:
     matchLabels:
       {{- include "k8-highlander.selector" $of | nindent 6 }}

@@ -110,7 +110,7 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
 {{- range include "k8-highlander.namespaces" . | fromYamlArray }}
-{{- if not (include "k8-highlander.terminating" .) }}
+{{- if not (include "k8-highlander.terminating" (list $ .)) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -176,7 +176,7 @@ subjects:
     namespace: {{ .Release.Namespace }}
 {{- end }}
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
-{{- if not (include "k8-highlander.terminating" $group.namespace) }}
+{{- if not (include "k8-highlander.terminating" (list $ $group.namespace)) }}
 ---
 # The tenant's fence, which stores its highest epoch; the ConfigMap of operator commands (`highlander suspend`)
 {{- if eq (include "k8-highlander.storageType" $) "lease" }}; its Lease{{ end }}.

@@ -25,7 +25,7 @@ rules:
 {{- end }}
 {{- end }}
 {{- range concat $wanted $present | uniq }}
-{{- if not (and . (include "k8-highlander.terminating" .)) }}
+{{- if not (and . (include "k8-highlander.terminating" (list $ .))) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ if . }}RoleBinding{{ else }}ClusterRoleBinding{{ end }}

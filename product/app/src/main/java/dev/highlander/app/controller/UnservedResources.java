@@ -9,6 +9,7 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.EventBuilder;
@@ -129,7 +130,7 @@ final class UnservedResources implements Runnable {
     /** It leaves {@code observedGeneration} unset, and the resource's own controller overwrites it. */
     private void writeStatus(WorkloadResource resource) {
         // One without a label may only supply the spec of an entry in another tenant's config file.
-        if (resource.getStatus() != null || new MarkedObject(resource).label(Marks.TENANT).isEmpty()) {
+        if (StatusCache.stored(resource).isPresent() || new MarkedObject(resource).label(Marks.TENANT).isEmpty()) {
             return;
         }
         String message = remedy(resource);
