@@ -113,9 +113,34 @@ renders with the old chart's defaults, so the value is missing.
 {{- if not (or (hasPrefix "127." .Values.console.bind) (eq .Values.console.bind "::1")) }}yes{{ end }}
 {{- end }}
 
-{{/* The Secret with the console's tokens. */}}
+{{/* The Secret with the tokens for every console of the release; empty if each tenant has only its own. */}}
 {{- define "k8-highlander.consoleSecret" -}}
+{{- if include "k8-highlander.onByDefault" .Values.console.commonTokens }}
 {{- default (printf "%s-console" (include "k8-highlander.fullname" .)) .Values.console.existingSecret }}
+{{- end }}
+{{- end }}
+
+{{/* Not empty if each group has tokens of its own, in the Secret GROUP-console. */}}
+{{- define "k8-highlander.tenantTokens" -}}
+{{- if and .Values.tenants (not .Values.console.existingSecret) }}yes{{ end }}
+{{- end }}
+
+{{/*
+Not empty if a team's namespace, given as (list $ NAME), is being deleted. Nothing can be created there, so one object for it would fail the whole
+upgrade. A look-up fails without the right to get namespaces, so only the upgrade of a release with roles for several teams makes it.
+*/}}
+{{- define "k8-highlander.terminating" -}}
+{{- $root := first . }}
+{{- if and $root.Release.IsUpgrade $root.Values.rbac.create (or $root.Values.tenants $root.Values.rbac.namespaces) }}
+{{- dig "metadata" "deletionTimestamp" "" (lookup "v1" "Namespace" "" (last .)) }}
+{{- end }}
+{{- end }}
+
+{{/* The namespaces of the tenants and of rbac.namespaces, as a YAML list. */}}
+{{- define "k8-highlander.namespaces" -}}
+{{- $namespaces := default list .Values.rbac.namespaces }}
+{{- range include "k8-highlander.groups" . | fromYamlArray }}{{ $namespaces = append $namespaces .namespace }}{{ end }}
+{{- toYaml (uniq $namespaces) }}
 {{- end }}
 
 {{- define "k8-highlander.raftSecret" -}}
@@ -239,6 +264,9 @@ guard:
 {{- end }}
 {{- if hasKey (default dict .Values.podLabels) "highlander.plexobject.io/guard" }}
 {{- fail "podLabels has highlander.plexobject.io/guard, but no controller could then start without another: remove it" }}
+{{- end }}
+{{- if not (or (include "k8-highlander.onByDefault" .Values.console.commonTokens) (include "k8-highlander.tenantTokens" .)) }}
+{{- fail "console.commonTokens is false, but there are no other tokens: it needs `tenants`, and no console.existingSecret" }}
 {{- end }}
 {{- $seen := dict }}
 {{- range .Values.tenants }}
