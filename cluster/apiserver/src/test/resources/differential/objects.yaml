@@ -655,3 +655,43 @@
     kind: APIService
     metadata: {name: v1.example.net}
     spec: {group: example.net, version: v1, groupPriorityMinimum: 100, versionPriority: 10, insecureSkipTLSVerify: true, service: {name: absent, namespace: plain}}
+- id: servicecidr
+  object: {apiVersion: networking.k8s.io/v1, kind: ServiceCIDR, metadata: {name: more}, spec: {cidrs: [10.97.0.0/16]}}
+- id: ipaddress
+  object: {apiVersion: networking.k8s.io/v1, kind: IPAddress, metadata: {name: 192.0.2.7}, spec: {parentRef: {group: example.com, resource: gates, name: g}}}
+- id: volumeattributesclass
+  object: {apiVersion: storage.k8s.io/v1, kind: VolumeAttributesClass, metadata: {name: quick}, driverName: disk.example.com, parameters: {iops: "500"}}
+- id: deviceclass
+  object: {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: card}, spec: {}}
+- id: resourceclaim
+  object:
+    apiVersion: resource.k8s.io/v1
+    kind: ResourceClaim
+    metadata: {name: card, namespace: plain}
+    spec: {devices: {requests: [{name: r, exactly: {deviceClassName: card}}]}}
+- id: resourceclaimtemplate
+  object:
+    apiVersion: resource.k8s.io/v1
+    kind: ResourceClaimTemplate
+    metadata: {name: card, namespace: plain}
+    spec: {spec: {devices: {requests: [{name: r, firstAvailable: [{name: a, deviceClassName: card}]}]}}}
+- id: resourceslice
+  object:
+    apiVersion: resource.k8s.io/v1
+    kind: ResourceSlice
+    metadata: {name: cards}
+    spec: {driver: card.example.com, nodeName: one, pool: {name: one, generation: 1, resourceSliceCount: 1}}
+- id: pod-resources
+  object:
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: own-resources, namespace: plain}
+    spec:
+      hostUsers: false
+      resources: {limits: {cpu: "2", memory: 1Gi}, requests: {cpu: "1"}}
+      resourceClaims: [{name: card, resourceClaimName: card}]
+      containers:
+        - name: main
+          image: i
+          resizePolicy: [{resourceName: cpu, restartPolicy: NotRequired}]
+          resources: {limits: {memory: 64Mi}, requests: {cpu: 100m}, claims: [{name: card}]}

@@ -1,17 +1,18 @@
 package dev.highlander.controlplane.apiserver;
 
-import dev.highlander.controlplane.apiserver.internal.rbac.RbacIndex;
-import dev.highlander.controlplane.apiserver.objects.ObjectCodec;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.identity.User;
+import dev.highlander.controlplane.apiserver.internal.rbac.RbacIndex;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.Metadata;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.ObjectCodec;
 import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
 import dev.highlander.controlplane.apiserver.objects.WriteRequest;
+import dev.highlander.controlplane.apiserver.request.DeleteOptions;
+import dev.highlander.controlplane.apiserver.request.Query;
 import dev.highlander.controlplane.apiserver.request.WriteOptions;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the default namespaces, PriorityClasses and RBAC objects if they are missing, and repairs the RBAC objects.
@@ -39,7 +41,8 @@ final class Bootstrap {
     /** Additional objects for a cluster that serves the metrics API. */
     static final String WITH_METRICS = "bootstrap-metrics.json";
 
-    private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
+    private static final String SERVICE_CIDRS = "servicecidrs";
+private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
 
     private Bootstrap() {}
@@ -75,7 +78,15 @@ final class Bootstrap {
         }
     }
 
-    private static JsonNode rows(String name) {
+    /** Publishes the range of cluster IPs as the default ServiceCIDR. */
+static void serviceCidr(String cidr, Registry.Snapshot registry, ObjectVerbs verbs) {
+ObjectNode object = Json.object();
+object.putObject("metadata").put("name", "kubernetes");
+object.putObject("spec").putArray("cidrs").add(cidr);
+ensure(registry, verbs, Objects.requireNonNull(registry.find("networking.k8s.io", "v1", SERVICE_CIDRS)), object);
+}
+
+private static JsonNode rows(String name) {
         try (InputStream file = Bootstrap.class.getResourceAsStream(name)) {
             return Json.mapper().readTree(Objects.requireNonNull(file, name));
         } catch (IOException e) {
@@ -94,7 +105,11 @@ final class Bootstrap {
                 verbs.create(request, object);
             } else if (kind.group().equals(RbacIndex.GROUP)) {
                 DefaultRoles.reconcile(verbs, request, stored, object);
-            }
+            } else if (kind.plural().equals(SERVICE_CIDRS) && !stored.at("/spec/cidrs/0").equals(object.at("/spec/cidrs/0"))) {
+// The server has been given another range, and the field is immutable.
+verbs.delete(request, DeleteOptions.read(Query.parse(""), null));
+verbs.create(request, object);
+}
         } catch (StatusException e) {
             // Another server that starts on the same store may have been faster.
             if (e.status().code() != 409 && e.status().code() != 404) {

@@ -9,7 +9,6 @@ import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.kinds.custom.CustomKinds;
 import dev.highlander.controlplane.apiserver.kinds.custom.DefinitionStatus;
-import dev.highlander.controlplane.apiserver.kinds.custom.LaterDefaults;
 import dev.highlander.controlplane.apiserver.kinds.custom.LiveRegistry;
 import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
 import dev.highlander.controlplane.apiserver.objects.Result;
@@ -231,7 +230,7 @@ final class CrdController implements AutoCloseable {
 
     private void serve(String name, ObjectNode definition) {
         if (CustomKinds.isEstablished(definition)) {
-            registry.put(name, LaterDefaults.in(definition, customKinds.of(definition)));
+            registry.put(name, customKinds.of(definition));
         } else {
             registry.remove(name);
         }

@@ -13,6 +13,7 @@ import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.Tls;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.client.LocalClients;
@@ -109,7 +110,7 @@ final class EnvtestServer implements Callable<Integer> {
             }
             if (simulated) {
                 SimulatedFleet started = closing.add("nodes",
-                        SimulatedFleet.start(client, nodes, "v1.32.0+highlander-" + Version.text(), clock, time));
+                        SimulatedFleet.start(client, nodes, KubernetesVersion.gitVersion(Version.text()), clock, time));
                 fleet.set(started);
                 closing.add("scheduler", Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
                 closing.add("volumes", LocalVolumes.start(client, "simulated", started::has,

@@ -19,6 +19,7 @@ import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.Tls;
 import dev.highlander.controlplane.apiserver.identity.Authenticator;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.controllers.volume.LocalVolumes;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
@@ -133,7 +134,7 @@ public final class NodeCommand implements Callable<Integer> {
                         new Runtimes(directory, System.getenv(), clock,
                                 Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
-                        "v1.32.0+highlander-" + Version.text(), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
+                        KubernetesVersion.gitVersion(Version.text()), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
                         .withDoor(kubeletServer.port()).evictingAt(thresholds);
                 NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
                         manifests == null ? options : options.withManifests(manifests), clock, time));

@@ -11,6 +11,7 @@ import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.app.roles.Access;
 import dev.highlander.app.up.ChildProcesses.Part;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.pressure.Thresholds;
@@ -228,14 +229,14 @@ final class ClusterProcesses implements AutoCloseable {
                 Highlander %s: a cluster with a process for each part
 
                   processes    %s
-                  API server   %s  (Kubernetes 1.32)
+                  API server   %s  (Kubernetes %s)
                   kubeconfig   %s
                   data         %s
 
                 Try, in another terminal in this directory:
                 %s
                 Ctrl-C stops everything. What happens:
-                """.formatted(Version.text(), ChildProcesses.aligned(table), server, home.resolve("kubeconfig"), home,
+                """.formatted(Version.text(), ChildProcesses.aligned(table), server, KubernetesVersion.RELEASE, home.resolve("kubeconfig"), home,
                 String.join("\n", commands).indent(2)));
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.Version;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
 import dev.highlander.controlplane.node.fleet.SimulatedFleet;
@@ -23,7 +24,7 @@ import java.util.function.Function;
  */
 sealed interface Nodes extends AutoCloseable {
     /** The kubelet version that nodes report. */
-    String VERSION = "v1.32.0+highlander-" + Version.text();
+    String VERSION = KubernetesVersion.gitVersion(Version.text());
 
     /**
      * Starts the nodes.

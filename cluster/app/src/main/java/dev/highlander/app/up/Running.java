@@ -11,6 +11,7 @@ import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.ownership.fence.FileFence;
@@ -219,7 +220,7 @@ final class Running implements AutoCloseable {
                 Highlander %s: %s
 
                   console      %s
-                  API server   %s  (Kubernetes 1.32)
+                  API server   %s  (Kubernetes %s)
                   kubeconfig   %s
                   nodes        %s
                   data         %s%s
@@ -232,7 +233,7 @@ final class Running implements AutoCloseable {
                 hostOnly ? "this server's jobs and workers" : "a cluster in one process, and its singletons",
                 console.or(() -> processes.map(running -> ChildProcesses.aligned(running.table())))
                         .orElse("none, as there is no controller"),
-                cluster.address(),
+                cluster.address(), KubernetesVersion.RELEASE,
                 cluster.kubeconfig(), cluster.nodes(),
                 directory.path(),
                 directory.isTemporary() ? "  (gone when this ends)" : "", workloads(),

@@ -81,7 +81,7 @@ final class AgentParts implements AutoCloseable {
         List<String> addresses = options.addresses(runtime);
         options.network().openNodePortsAt(addresses);
         this.hostPorts = new HostPorts(addresses, time);
-        this.prober = new Prober(runtime, options.address());
+        this.prober = new Prober(runtime, options.address(), options.version());
         Hooks hooks = new Hooks(prober);
         this.terminator = new ContainerTerminator(runtime, hooks, this::changed);
         this.references = new ClientReferences(client, this::stale);

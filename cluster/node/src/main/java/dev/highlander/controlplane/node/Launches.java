@@ -24,13 +24,16 @@ import io.fabric8.kubernetes.api.model.PodDNSConfig;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +80,7 @@ final class Launches {
                 variables,
                 Optional.ofNullable(container.getWorkingDir()).filter(path -> !path.isEmpty()));
         return new Launch(start.attempt(), start.streak(), pod.getMetadata().getName(), labels(pod), program, mounts,
-                runAs, rights(container), limits(container),
+                runAs, rights(container), limits(container, PodLimits.of(pod)),
                 new Sharing(Boolean.TRUE.equals(pod.getSpec().getHostPID()),
                         Boolean.TRUE.equals(pod.getSpec().getShareProcessNamespace()), companion),
                 AgentStreams.console(container), host);
@@ -180,14 +183,18 @@ final class Launches {
         return new RunAs(uid, gid, groups, noNew);
     }
 
-    /** Returns a container's memory and CPU limits and its CPU request. */
-    static Limits limits(Container container) {
-        var resources = container.getResources();
-        if (resources == null) {
-            return Limits.NONE;
-        }
-        Map<String, Quantity> limits = resources.getLimits() == null ? Map.of() : resources.getLimits();
-        Map<String, Quantity> requests = resources.getRequests() == null ? Map.of() : resources.getRequests();
+    /** Returns a container's memory and CPU limits and its CPU request. A limit that it lacks is that of its pod. */
+static Limits limits(Container container, Map<String, Quantity> podLimits) {
+ResourceRequirements resources = Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
+Map<String, Quantity> limits = new HashMap<>(podLimits);
+if (resources.getLimits() != null) {
+resources.getLimits().forEach((name, limit) -> {
+if (limit.getNumericalAmount().signum() > 0) {
+limits.put(name, limit);
+}
+});
+}
+Map<String, Quantity> requests = resources.getRequests() == null ? Map.of() : resources.getRequests();
         return new Limits(amount(limits.get("memory"), BigDecimal.ONE),
                 amount(limits.get("cpu"), BigDecimal.valueOf(1000)),
                 amount(requests.get("cpu"), BigDecimal.valueOf(1000)));

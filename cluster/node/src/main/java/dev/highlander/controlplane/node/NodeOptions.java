@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the node's name, a DNS subdomain
  * @param address the address of the node and its pods
  * @param directory the agent's exclusive state directory
- * @param version the reported kubelet version, such as {@code v1.32.0}
+ * @param version the reported kubelet version, in the form {@code vMAJOR.MINOR.PATCH}
  * @param labels additional node labels
  * @param pods the maximum number of pods, at least 1
  * @param network provides service environment variables and DNS configuration

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node;
 
-import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
@@ -13,8 +12,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Reads the resource usage of a node's running containers and of the whole machine. */
 public final class NodeUsage {
@@ -24,6 +26,7 @@ public final class NodeUsage {
     private static final List<Integer> IDLE = List.of(4, 5);
     /** Later columns are guest time, which the earlier ones already include. */
     private static final int COUNTED = 8;
+private static final int CONCURRENT_SAMPLES = 64;
 
     private final ContainerRuntime runtime;
     private final InstantSource clock;
@@ -46,28 +49,39 @@ public final class NodeUsage {
 
     /** All running containers, then the node. */
     public List<Used> read() throws IOException {
-        List<Used> all = new ArrayList<>();
-        long cpu = 0;
-        long memory = 0;
-        for (ObservedPod pod : runtime.list()) {
-            for (Map.Entry<String, ContainerHistory> container : pod.containers().entrySet()) {
-                if (container.getValue().current() instanceof ContainerState.Running running) {
-                    Optional<Stats> stats = runtime.stats(running.attempt());
-                    if (stats.isPresent()) {
-                        all.add(new Used(pod.record().namespace(), pod.record().name(), container.getKey(),
-                                clock.instant(), stats.get()));
-                        cpu += stats.get().cpuNanos();
-                        memory += stats.get().memoryBytes();
-                    }
-                }
-            }
-        }
-        // Simulated nodes share the machine, so they report only their containers' sum.
+        List<Used> all = containers();
+long cpu = all.stream().mapToLong(used -> used.stats().cpuNanos()).sum();
+long memory = all.stream().mapToLong(used -> used.stats().memoryBytes()).sum();
+// Simulated nodes share the machine, so they report only their containers' sum.
         all.add(new Used("", "", "", clock.instant(), runtime.virtual() ? new Stats(cpu, memory, 0) : machine()));
         return all;
     }
 
-    private static Stats machine() throws IOException {
+    /** Samples the containers concurrently, because Docker may take a second for each. */
+private List<Used> containers() throws IOException {
+try (ExecutorService samplers = Executors.newFixedThreadPool(CONCURRENT_SAMPLES, Thread.ofVirtual().name("node-usage").factory())) {
+List<Future<Optional<Used>>> samples = new ArrayList<>();
+for (ObservedPod pod : runtime.list()) {
+pod.containers().forEach((name, history) -> {
+if (history.current() instanceof ContainerState.Running running) {
+samples.add(samplers.submit(() -> runtime.stats(running.attempt()).map(stats -> new Used(pod.record().namespace(), pod.record().name(), name, clock.instant(), stats))));
+}
+});
+}
+List<Used> all = new ArrayList<>();
+for (Future<Optional<Used>> sample : samples) {
+sample.get().ifPresent(all::add);
+}
+return all;
+} catch (ExecutionException e) {
+throw new IOException("cannot read a container's usage: " + e.getCause(), e);
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+throw new IOException("interrupted while reading the containers' usage", e);
+}
+}
+
+private static Stats machine() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/stat"), StandardCharsets.US_ASCII);
         return new Stats(busyTicks(lines.getFirst()) * NANOS_OF_TICK,
                 MachineFacts.memory("MemTotal") - MachineFacts.memory("MemAvailable"), 0);

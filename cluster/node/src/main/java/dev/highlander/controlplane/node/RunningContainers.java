@@ -65,8 +65,11 @@ final class RunningContainers {
 
     /** Applies changed resource limits to a running container (in-place resize). */
     void limit(Pod pod, Container container, ContainerState.Running running, PodState work) {
-        Limits wanted = Launches.limits(container);
-        if (runtime.virtual() || wanted.equals(work.limits.get(container.getName()))) {
+        if (runtime.virtual()) {
+return;
+}
+Limits wanted = Launches.limits(container, PodLimits.ofRunning(pod, running.attempt(), runtime));
+if ( wanted.equals(work.limits.get(container.getName()))) {
             return;
         }
         try {

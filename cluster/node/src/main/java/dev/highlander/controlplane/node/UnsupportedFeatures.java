@@ -1,27 +1,35 @@
 package dev.highlander.controlplane.node;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.Lack;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
-/** Finds the features that a pod requests but this machine does not support. Pure. */
+/** Finds the features that a pod requests but this machine or its runtime does not support. */
 final class UnsupportedFeatures {
-    private UnsupportedFeatures() {}
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+private UnsupportedFeatures() {}
 
     /** Describes the unsupported features for the user; empty if there are none. */
-    static String of(Pod pod, Set<Lack> lacks) {
-        return lacks.stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning)
-                .collect(Collectors.joining("; "));
+    static String of(Pod pod, ContainerRuntime runtime) {
+List<String> messages = new ArrayList<>(runtime.lacks().stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning).toList());
+List<String> fields = UnsupportedFields.in(JSON.valueToTree(pod.getSpec()), runtime.runsImages() || runtime.virtual());
+if (!fields.isEmpty()) {
+messages.add("this node does not implement " + String.join(", ", fields));
+}
+return String.join("; ", messages);
     }
 
     private static boolean wants(Pod pod, Lack lack) {
         return switch (lack) {
             case MOUNTS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> hasVolumes(container) || isReadOnly(container));
-            case LIMITS -> ClientReferences.containers(pod).stream().anyMatch(UnsupportedFeatures::limited);
+            case LIMITS -> !PodLimits.of(pod).isEmpty() || ClientReferences.containers(pod).stream().anyMatch(UnsupportedFeatures::limited);
             case TERMINALS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> Boolean.TRUE.equals(container.getTty()));
             case PROCESSES, USERS -> false; // the first is never requested explicitly, and a lack of the second fails the start

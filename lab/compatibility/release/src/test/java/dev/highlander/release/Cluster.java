@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Starts {@code up} and controllers of any version on one data directory, one config file and one API port. */
 final class Cluster {
     /** The tests of other modules use other ranges, possibly at the same time. */
-    private static final String SERVICE_RANGE = "10.99.0.0/16";
+    static final String SERVICE_RANGE = "10.99.0.0/16";
 
     private final Path directory;
     private final int apiPort;

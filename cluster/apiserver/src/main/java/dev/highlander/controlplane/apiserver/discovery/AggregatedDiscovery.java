@@ -24,7 +24,7 @@ final class AggregatedDiscovery {
     static ObjectNode core(Registry.Snapshot registry) {
         ObjectNode list = head();
         ObjectNode item = list.withArray("/items").addObject();
-        item.putObject("metadata").putNull("creationTimestamp");
+        item.putObject("metadata");
         ArrayNode versions = item.putArray("versions");
         versions.add(version(registry, new GroupVersion("", "v1")));
         return list;
@@ -36,7 +36,7 @@ final class AggregatedDiscovery {
         ArrayNode items = list.putArray("items");
         for (Registry.Group group : registry.groups()) {
             ObjectNode item = items.addObject();
-            item.putObject("metadata").put("name", group.name()).putNull("creationTimestamp");
+            item.putObject("metadata").put("name", group.name());
             ArrayNode versions = item.putArray("versions");
             for (String version : group.versions()) {
                 versions.add(version(registry, new GroupVersion(group.name(), version)));
@@ -111,9 +111,7 @@ final class AggregatedDiscovery {
         if (!kind.subresources().isEmpty()) {
             ArrayNode subresources = resource.putArray("subresources");
             for (Subresource subresource : kind.subresources().values()) {
-                if (!subresource.announced()) {
-                    continue;
-                }
+                
                 ObjectNode entry = subresources.addObject().put("subresource", subresource.name());
                 boolean own = subresource.responseGroupVersion().equals(kind.groupVersion()) && !kind.custom();
                 entry.set("responseKind",

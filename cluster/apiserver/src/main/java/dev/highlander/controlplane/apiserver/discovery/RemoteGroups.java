@@ -76,7 +76,7 @@ public record RemoteGroups(long revision, List<Version> versions) {
         ObjectNode item = find(document.path("items"), "/metadata/name", name);
         if (item == null) {
             item = document.withArray("/items").addObject();
-            item.putObject("metadata").put("name", name).putNull("creationTimestamp");
+            item.putObject("metadata").put("name", name);
         }
         ArrayNode all = item.withArray("/versions");
         others.forEach(other -> all.add(AggregatedDiscovery.version(other)));

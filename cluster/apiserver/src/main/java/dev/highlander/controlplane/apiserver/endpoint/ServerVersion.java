@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.endpoint;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.apiserver.json.Json;
 import java.util.Locale;
 
@@ -10,14 +11,18 @@ import java.util.Locale;
  * @param highlander the version of Highlander
  */
 record ServerVersion(String highlander) {
-    private static final String MINOR = "32";
+    private static final String MINOR = Integer.toString(KubernetesVersion.MINOR);
 
     ObjectNode document() {
         String runtime = "java" + Runtime.version().feature();
         return Json.object()
                 .put("major", "1")
                 .put("minor", MINOR)
-                .put("gitVersion", "v1." + MINOR + ".0+highlander-" + highlander)
+                .put("emulationMajor", "1")
+.put("emulationMinor", MINOR)
+.put("minCompatibilityMajor", "1")
+.put("minCompatibilityMinor", Integer.toString(KubernetesVersion.MINOR - 1))
+.put("gitVersion", KubernetesVersion.gitVersion(highlander))
                 .put("gitCommit", "")
                 .put("gitTreeState", "")
                 .put("buildDate", "1970-01-01T00:00:00Z")

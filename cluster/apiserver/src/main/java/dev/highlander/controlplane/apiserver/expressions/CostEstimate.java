@@ -92,10 +92,16 @@ final class CostEstimate {
     private Value loop(CelExpr.CelComprehension loop) {
         Value range = estimate(loop.iterRange());
         double once = range.cost + estimate(loop.accuInit()).cost;
-        List<String> shadowed = loopVariables.put(loop.iterVar(),
-                below(range, kind(loop.iterRange()) == CelKind.MAP ? KEYS : ITEMS));
+        Map<String, List<String>> outer = Map.copyOf(loopVariables);
+if (loop.iterVar2().isEmpty()) {
+loopVariables.put(loop.iterVar(), below(range, kind(loop.iterRange()) == CelKind.MAP ? KEYS : ITEMS));
+} else {
+loopVariables.put(loop.iterVar(), kind(loop.iterRange()) == CelKind.MAP ? below(range, KEYS) : List.of());
+loopVariables.put(loop.iterVar2(), below(range, ITEMS));
+}
         double step = estimate(loop.loopCondition()).cost + estimate(loop.loopStep()).cost;
-        loopVariables.compute(loop.iterVar(), (_, _) -> shadowed);
+        loopVariables.clear();
+loopVariables.putAll(outer);
         return computed(once + estimate(loop.result()).cost + range.size * step, range.size);
     }
 
@@ -139,7 +145,7 @@ final class CostEstimate {
             case "bytes" -> computed(text ? read(first) : 1, first * 4);
             case "string" -> firstKind == CelKind.BYTES ? computed(read(first), first) : computed(1, result);
             case "lowerAscii", "upperAscii", "substring", "trim", "url" -> computed(read(first), first);
-            case "format", "quantity", "isQuantity", "cidr", "isCIDR", "ip", "isIP" ->
+            case "format", "quantity", "isQuantity", "cidr", "isCIDR", "ip", "isIP", "semver", "isSemver" ->
                 computed(text ? read(first) : 1, result);
             case "ip.isCanonical" -> computed(read(2 * first), 1);
             case "containsIP", "containsCIDR" ->

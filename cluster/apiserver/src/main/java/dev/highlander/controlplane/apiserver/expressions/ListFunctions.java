@@ -1,15 +1,18 @@
 package dev.highlander.controlplane.apiserver.expressions;
 
+import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
+import dev.cel.common.types.OptionalType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.types.TypeParamType;
 import dev.highlander.controlplane.apiserver.expressions.FunctionTable.Parameter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
-/** Kubernetes' CEL list library: {@code isSorted, sum, min, max, indexOf, lastIndexOf}. */
+/** Kubernetes' CEL list library: {@code isSorted, sum, min, max, indexOf, lastIndexOf, unwrapOpt}. */
 final class ListFunctions {
     private static final List<CelType> ORDERED = List.of(SimpleType.INT, SimpleType.UINT, SimpleType.DOUBLE,
             SimpleType.BOOL, SimpleType.DURATION, SimpleType.TIMESTAMP, SimpleType.STRING);
@@ -24,11 +27,13 @@ final class ListFunctions {
             table.member("max", item, arguments -> extreme(list(arguments), 1, "max"), list);
         }
         table.member("sum", SimpleType.INT, arguments -> sum(list(arguments), 0L), of(SimpleType.INT));
-        table.member("sum", SimpleType.DOUBLE, arguments -> sum(list(arguments), 0.0), of(SimpleType.DOUBLE));
+        table.member("sum", SimpleType.UINT, arguments -> sum(list(arguments), UnsignedLong.ZERO), of(SimpleType.UINT));
+table.member("sum", SimpleType.DOUBLE, arguments -> sum(list(arguments), 0.0), of(SimpleType.DOUBLE));
         table.member("sum", SimpleType.DURATION, arguments -> sum(list(arguments), Duration.ZERO),
                 of(SimpleType.DURATION));
         TypeParamType any = TypeParamType.create("T");
-        Parameter list = of(any);
+        table.member("unwrapOpt", ListType.create(any), arguments -> list(arguments).stream().flatMap(item -> ((Optional<?>) item).stream()).toList(), of(OptionalType.create(any)));
+Parameter list = of(any);
         Parameter sought = new Parameter(any, Object.class);
         table.member("indexOf", SimpleType.INT, arguments -> (long) list(arguments).indexOf(arguments[1]), list,
                 sought);
@@ -76,7 +81,8 @@ final class ListFunctions {
         for (int i = 0; i < list.size(); i++) {
             sum = switch (sum) {
                 case Long whole -> Math.addExact(whole, (Long) item(list, i));
-                case Double number -> number + (Double) item(list, i);
+                case UnsignedLong whole -> UnsignedLong.valueOf(whole.bigIntegerValue().add(((UnsignedLong) item(list, i)).bigIntegerValue()));
+case Double number -> number + (Double) item(list, i);
                 case Duration time -> time.plus((Duration) item(list, i));
                 default -> throw new IllegalArgumentException("cannot add " + sum);
             };

@@ -12,6 +12,10 @@ import dev.cel.runtime.standard.DoubleFunction.DoubleOverload;
 import dev.cel.runtime.standard.DurationFunction.DurationOverload;
 import dev.cel.runtime.standard.InOperator.InOverload;
 import dev.cel.runtime.standard.IntFunction.IntOverload;
+import dev.cel.runtime.standard.StringFunction.StringOverload;
+import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
+import dev.highlander.cron.internal.GoDuration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -19,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Standard functions of CEL that behave differently in Kubernetes: {@code ==}, {@code !=}, {@code in} and the {@code +} of lists respect
- * {@code x-kubernetes-list-type}, and conversions from strings fail with other messages.
+ * {@code x-kubernetes-list-type}, doubles are printed as in Go, and conversions from strings fail with other messages.
  */
 final class Operators {
     private static final RuntimeEquality STANDARD = RuntimeEquality.create(RuntimeHelpers.create(),
@@ -27,7 +31,7 @@ final class Operators {
 
     private static final Set<Object> REPLACED = Set.of(AddOverload.ADD_LIST, InOverload.IN_LIST,
             IntOverload.STRING_TO_INT64,
-            DoubleOverload.STRING_TO_DOUBLE, DurationOverload.STRING_TO_DURATION);
+            DoubleOverload.STRING_TO_DOUBLE, DurationOverload.STRING_TO_DURATION, StringOverload.DOUBLE_TO_STRING);
 
     private Operators() {}
 
@@ -43,10 +47,11 @@ final class Operators {
                                 (left, right) -> !equal(left, right)),
                         CelFunctionBinding.from("add_list", List.class, List.class, Operators::concatenate),
                         CelFunctionBinding.from("in_list", Object.class, List.class, Operators::contains),
-                        conversion("string_to_int64", "int", Long::parseLong),
+                        CelFunctionBinding.from("double_to_string", Double.class, Operators::text),
+conversion("string_to_int64", "int", Long::parseLong),
                         conversion("string_to_double", "double", Double::parseDouble),
                         conversion("string_to_duration", "google.protobuf.Duration",
-                                RuntimeHelpers::createJavaDurationFromString));
+                                Operators::duration));
     }
 
     /** The left operand decides whether order counts. */
@@ -74,7 +79,19 @@ final class Operators {
         });
     }
 
-    private static boolean contains(Object value, List<?> list) {
+    /** cel-java's parser lacks some of Go's forms, but knows durations of more than 292 years. */
+static Duration duration(String text) {
+return GoDuration.parse(text).orElseGet(() -> RuntimeHelpers.createJavaDurationFromString(text));
+}
+
+private static String text(double number) {
+if (Double.isInfinite(number)) {
+return number > 0 ? "+Inf" : "-Inf";
+}
+return Double.isNaN(number) ? "NaN" : GoSyntax.plain(number);
+}
+
+private static boolean contains(Object value, List<?> list) {
         return list.stream().anyMatch(item -> equal(value, item));
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,12 @@ final class RuleCompiler {
             "FieldValueInvalid", "FieldValueRequired");
 
     private final DeclaredTypes types;
-    private final Problems problems;
+    private final Predicate<String> isStored;
+private final Problems problems;
 
-    RuleCompiler(Schema root, Problems problems) {
+    /** {@code isStored} tells the expressions that are exempt from {@link NewExpressions}. */
+RuleCompiler(Schema root, Predicate<String> isStored, Problems problems) {
+this.isStored = isStored;
         this.types = new DeclaredTypes(root);
         this.problems = problems;
     }
@@ -92,7 +96,11 @@ final class RuleCompiler {
 
     private @Nullable Expression expression(String source, CelType result, Environment environment, FieldPath at) {
         try {
-            return environment.compile(source, result);
+            Expression expression = environment.compile(source, result);
+if (!isStored.test(source)) {
+NewExpressions.check(expression.tree());
+}
+return expression;
         } catch (MalformedExpressionException e) {
             problems.invalid(at, source, e.getMessage());
             return null;

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.expressions;
 
+import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.CelByteString;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -64,7 +65,7 @@ final class TextFormat {
         Object value = Objects.requireNonNull(values.get(used++));
         switch (verb) {
             case 's' -> out.append(plain(value));
-            case 'd' -> out.append(whole(value, verb));
+            case 'd' -> out.append(value instanceof UnsignedLong ? value : whole(value, verb));
             case 'f', 'e' -> out.append(
                     String.format(Locale.ROOT, "%." + (precision < 0 ? 6 : precision) + verb, number(value, verb)));
             case 'b' -> out.append(value instanceof Boolean truth

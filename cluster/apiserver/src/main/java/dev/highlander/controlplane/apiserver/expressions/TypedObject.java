@@ -31,7 +31,7 @@ final class TypedObject extends AbstractMap<String, Object> {
     }
 
     /**
-     * Compares all fields, including those that the schema does not declare. As in Kubernetes 1.32, an object with a
+     * Compares all fields, including those that the schema does not declare. As in Kubernetes, an object with a
      * declared field that is null equals nothing.
      */
     boolean sameAs(TypedObject other) {

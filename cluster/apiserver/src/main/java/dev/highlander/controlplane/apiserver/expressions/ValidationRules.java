@@ -8,6 +8,7 @@ import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The CEL validation rules of one CRD version, compiled on first use. Thread-safe. */
@@ -45,10 +46,15 @@ public final class ValidationRules {
      * @param path its path in the CRD
      */
     public static void check(Schema schema, FieldPath path, Problems problems) {
+check(schema, Set.of(), path, problems);
+}
+
+/** Checks a changed schema. The {@code stored} expressions stay valid even if Kubernetes would not compile them. */
+public static void check(Schema schema, Set<String> stored, FieldPath path, Problems problems) {
         if (has(schema)) {
             LargeStack.call(() -> {
                 int before = problems.all().size();
-                Node root = compile(schema, path, null, new RuleCompiler(schema, problems));
+                Node root = compile(schema, path, null, new RuleCompiler(schema, stored::contains, problems));
                 if (problems.all().size() == before) {
                     checkDefaults(root, path, problems);
                     RuleCosts.check(root, path, problems);
@@ -80,7 +86,7 @@ public final class ValidationRules {
         }
     }
 
-    /** Like {@link #validate}, but unchanged values count too: Kubernetes 1.32 does not ratchet a write to the status. */
+    /** Like {@link #validate}, but unchanged values count too. */
     public void validateWithoutRatcheting(ObjectNode object, ObjectNode old, Problems problems) {
         if (any) {
             new RuleCheck(problems).check(root(), object, old, false);
@@ -92,7 +98,7 @@ public final class ValidationRules {
         if (root == null) {
             // Errors can be ignored here: CRD validation has already rejected invalid rules.
             root = LargeStack
-                    .call(() -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, new Problems())));
+                    .call(() -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, _ -> true, new Problems())));
             compiled = root;
         }
         return root;

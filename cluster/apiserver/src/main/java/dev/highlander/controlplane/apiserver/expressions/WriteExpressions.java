@@ -42,7 +42,8 @@ public final class WriteExpressions {
     private final Map<String, CelType> types = new LinkedHashMap<>();
     private final Map<String, WriteExpression> variables = new LinkedHashMap<>();
     private final @Nullable CelTypeProvider more;
-    private CelCompiler compiler;
+    private final boolean strict;
+private CelCompiler compiler;
 
     /** The required result type of an expression. */
     public enum Result {
@@ -74,6 +75,16 @@ public final class WriteExpressions {
      * @param schema the type of {@code object} and {@code oldObject}; null for dynamic typing
      */
     public WriteExpressions(boolean params, @Nullable Schema schema) {
+this(params, schema, false);
+}
+
+/** Creates a compiler that validates a write. It also rejects what only expressions of earlier versions may contain. */
+public static WriteExpressions strict(boolean params) {
+return new WriteExpressions(params, null, true);
+}
+
+private WriteExpressions(boolean params, @Nullable Schema schema, boolean strict) {
+this.strict = strict;
         DeclaredTypes declared = schema == null ? null : DeclaredTypes.ofWhole(schema);
         CelType object = declared == null || schema == null ? null : declared.typeOf(schema);
         CelType known = object == null ? SimpleType.DYN : object;
@@ -104,7 +115,10 @@ public final class WriteExpressions {
                                 + tree.getResultType().name()
                         : "must evaluate to one of " + result.types.stream().map(CelType::name).toList());
             }
-            return new WriteExpression(source, Environment.program(tree));
+            if (strict) {
+NewExpressions.check(tree);
+}
+return new WriteExpression(source, Environment.program(tree));
         });
     }
 
@@ -119,7 +133,10 @@ public final class WriteExpressions {
             variables.put(name, new WriteExpression(source, Environment.program(tree)));
             types.put(name, tree.getResultType());
             compiler = compiler.toCompilerBuilder().setTypeProvider(provider()).build();
-            return true;
+            if (strict) {
+NewExpressions.check(tree); // last, so that the expressions that use a stored variable still compile
+}
+return true;
         });
     }
 

@@ -77,7 +77,7 @@ final class TypeCheck {
                 }
                 yield value.isTextual()
                         ? ""
-                        : "string, got &value.valueUnstructured{Value:" + GoSyntax.badValue(value) + "}";
+                        : "string, got &value.valueUnstructured{Value:" + GoSyntax.source(value) + "}";
             }
             case INTEGER, NUMBER -> value.isNumber() ? "" : "numeric (int or float), got " + GoSyntax.type(value);
             case BOOLEAN -> value.isBoolean() ? "" : "boolean, got &{" + GoSyntax.plain(value) + "}";

@@ -51,7 +51,7 @@ public final class ComponentStatuses implements ComputedObjects {
     private ObjectNode status(String name) {
         String problem = name.equals(STORE) ? store() : part("kube-" + name);
         ObjectNode status = Json.object().put("kind", "ComponentStatus").put("apiVersion", "v1");
-        status.putObject("metadata").put("name", name).putNull("creationTimestamp");
+        status.putObject("metadata").put("name", name);
         ObjectNode condition = status.putArray("conditions").addObject().put("type", "Healthy")
                 .put("status", problem.isEmpty() ? "True" : "False").put("message", problem.isEmpty() ? "ok" : problem);
         if (!problem.isEmpty()) {

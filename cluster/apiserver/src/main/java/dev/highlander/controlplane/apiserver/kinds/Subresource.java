@@ -20,10 +20,13 @@ public record Subresource(String name, Set<Verb> verbs, String response, GroupVe
     public static final Set<String> PARTS = Set.of("ephemeralcontainers", "resize");
 
     /**
-     * Whether discovery lists it. Kubernetes 1.32 has {@code resize} behind a feature gate, and its clients use it
-     * without discovery.
+     * Whether discovery lists it.
+     *
+     * @deprecated discovery lists every subresource
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean announced() {
-        return !name.equals("resize");
+        return true;
     }
 }

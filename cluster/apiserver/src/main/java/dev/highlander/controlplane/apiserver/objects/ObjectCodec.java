@@ -31,7 +31,7 @@ public final class ObjectCodec {
      * @param registry used to look up the storage version's kind
      */
     public static Document encode(ObjectNode object, Kind kind, Registry.Snapshot registry) {
-        ObjectNode kept = kind.storage().toStorage().apply(object);
+        ObjectNode kept = kind.storage().toStorage().apply(StoredTemplates.withNullTimestamps(object, kind));
         Kind storageKind = storageKind(kind, registry);
         SplitObject split = SplitObject.encode(kept);
         return new Document(split.head(), split.tail(), index(kept, storageKind));
@@ -44,8 +44,15 @@ public final class ObjectCodec {
 
     /** Like {@link #decode}, with the given revision as the resourceVersion. */
     public static ObjectNode decodeAt(Entry entry, Kind kind, Revision revision) {
-        return kind.storage().fromStorage().apply(Json.readObject(entry.bytesAt(revision)));
-    }
+        ObjectNode stored = Json.readObject(entry.bytesAt(revision));
+StoredTemplates.removeNullTimestamps(stored, kind);
+return kind.storage().fromStorage().apply(stored);
+}
+
+/** What a dry run returns. A custom resource loses the fields that its storage version lacks. */
+static ObjectNode asIfStored(ObjectNode object, Kind kind) {
+return kind.custom() ? kind.storage().fromStorage().apply(kind.storage().toStorage().apply(object)) : object;
+}
 
     /** Decodes entries lazily. */
     public static Iterable<ObjectNode> decodeAll(List<Entry> entries, Kind kind) {
@@ -90,7 +97,7 @@ public final class ObjectCodec {
 
     /** Whether a kind's stored bytes can be sent without conversion. */
     public static boolean isKeptAsServed(Kind kind) {
-        return kind.storage().isAsServed();
+        return kind.storage().isAsServed() && !StoredTemplates.needsDecoding(kind);
     }
 
     /** The kind in its storage version. */

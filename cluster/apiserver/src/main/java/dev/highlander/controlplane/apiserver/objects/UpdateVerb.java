@@ -8,9 +8,11 @@ import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.store.Change;
+import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Outcome;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -101,9 +103,13 @@ final class UpdateVerb {
             return remove(request, current, object);
         }
         if (request.options().dryRun()) {
-            return new Result.Shown(object, false);
+            return new Result.Shown(ObjectCodec.asIfStored(object, kind), false);
         }
-        Outcome outcome = commits.update(request, current, ObjectCodec.encode(object, kind, request.registry()),
+        Document document = ObjectCodec.encode(object, kind, request.registry());
+if (kind.custom() && Arrays.equals(document.head(), current.document().head()) && Arrays.equals(document.tail(), current.document().tail())) {
+return new Result.Stored(current, false); // the storage version lacks all changed fields
+}
+Outcome outcome = commits.update(request, current, document,
                 Metadata.of(old).node().has("deletionTimestamp"));
         return switch (outcome) {
             case Outcome.Committed(var event) -> new Result.Stored(Objects.requireNonNull(event.current()), false);

@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +135,10 @@ final class WritePipeline {
         }
         dropRepeatedOwners(request, object);
         Defaulter.fill(kind.schema(), object);
-        updateManagedFields(request, object, old);
+        if (request.subresource().isEmpty()) {
+StoredTemplates.ignoreIneffectiveChange(object, old, kind, request.warnings());
+}
+updateManagedFields(request, object, old);
         if (kind.custom()) {
             // Only now, because a custom resource's managedFields are computed from the whole request body.
             keepOtherParts(object, old, kind, status, own);
@@ -147,16 +151,15 @@ final class WritePipeline {
             kind.strategy().prepareForUpdate(object, old);
         }
         Normalizer.normalize(kind.schema(), object);
-        if (status) {
+        if (!status && (part || !own) && kind.strategy().hasGeneration() && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
+metadata.setGeneration(before.generation() + 1);
+}
+if (status) {
             kind.strategy().validateStatusUpdate(object, old, problems);
         } else if (part) {
             kind.strategy().validate(object, problems);
             kind.strategy().validatePartUpdate(request.subresource(), object, old, problems);
         } else if (!own) {
-            if (kind.strategy().hasGeneration()
-                    && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
-                metadata.setGeneration(before.generation() + 1);
-            }
             kind.strategy().validate(object, problems);
             kind.strategy().validateUpdate(object, old, problems);
         }
@@ -269,7 +272,9 @@ final class WritePipeline {
         // These do not show the value, so a worse one would look the same.
         known.removeIf(problem -> problem.kind() == FieldProblem.Kind.TOO_LONG
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
-        List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem)).toList();
+        // A stored CEL expression may move to another place in its list. The message contains the expression.
+Set<String> storedExpressions = known.stream().filter(problem -> problem.field().matches(".*[eE]xpression")).map(FieldProblem::message).collect(Collectors.toSet());
+List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message())).toList();
         // Do not ratchet errors that prevented the CEL rules from running.
         return introduced.isEmpty() && kind.custom() && Validator.blocksRules(problems) ? problems.all() : introduced;
     }

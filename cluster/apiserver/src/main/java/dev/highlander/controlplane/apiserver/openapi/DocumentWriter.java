@@ -3,6 +3,7 @@ package dev.highlander.controlplane.apiserver.openapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import java.util.ArrayDeque;
@@ -34,7 +35,7 @@ final class DocumentWriter {
         String root = "/" + OpenApi.prefix(groupVersion) + "/";
         Set<String> wanted = new LinkedHashSet<>(COMMON);
         ObjectNode document = Json.object().put("openapi", "3.0.0");
-        document.putObject("info").put("title", "Kubernetes").put("version", "v1.32.0");
+        document.putObject("info").put("title", "Kubernetes").put("version", KubernetesVersion.TAG);
         ObjectNode paths = document.putObject("paths");
         for (JsonNode source : List.of(builtIn.paths(), custom.paths())) {
             for (Map.Entry<String, JsonNode> path : source.properties()) {
@@ -52,7 +53,7 @@ final class DocumentWriter {
     ObjectNode v2() {
         Set<String> wanted = new LinkedHashSet<>();
         ObjectNode document = Json.object().put("swagger", "2.0");
-        document.putObject("info").put("title", "Kubernetes").put("version", "v1.32.0");
+        document.putObject("info").put("title", "Kubernetes").put("version", KubernetesVersion.TAG);
         ObjectNode paths = document.putObject("paths");
         for (JsonNode source : List.of(builtIn.paths(), custom.paths())) {
             for (Map.Entry<String, JsonNode> path : source.properties()) {

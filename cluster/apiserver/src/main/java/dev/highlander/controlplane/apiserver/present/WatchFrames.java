@@ -146,7 +146,6 @@ public final class WatchFrames {
                 case TABLE -> Json.object().put("kind", "Table").put("apiVersion", "meta.k8s.io/v1");
             };
             ObjectNode metadata = object.putObject("metadata").put("resourceVersion", event.shownAt().toString());
-            metadata.putNull("creationTimestamp");
             if (endOfInitial) {
                 metadata.putObject("annotations")
                         .put("k8s.io/initial-events-end", "true")

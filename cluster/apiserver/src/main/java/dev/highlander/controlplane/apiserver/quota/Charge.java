@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param old the stored object; null for a creation
  */
 record Charge(String group, String plural, ObjectNode object, @Nullable ObjectNode old) {
-    /** If a quota limits one of these, every container must specify it. */
+    /** If a quota limits one of these, the pod or every container must specify it. */
     private static final Set<String> MUST_BE_SPECIFIED = Set.of("cpu", "memory", "requests.cpu", "requests.memory",
             "limits.cpu", "limits.memory");
 
@@ -89,6 +89,9 @@ record Charge(String group, String plural, ObjectNode object, @Nullable ObjectNo
     private void requireSpecified(String quota, ResourceList hard) throws RefusedException {
         Set<String> asked = new TreeSet<>(hard.all().keySet());
         asked.retainAll(MUST_BE_SPECIFIED);
+Map<String, Quantity> ofPod = new TreeMap<>();
+ObjectUsage.compute(PodResources.of(object.path("spec"), "requests"), PodResources.of(object.path("spec"), "limits"), ofPod);
+asked.removeAll(ofPod.keySet());
         Map<String, Set<String>> missing = new TreeMap<>();
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : object.path("spec").path(list)) {

@@ -94,7 +94,7 @@ public final class Addresses {
                         || (isV6(address) && Integer.parseInt(bits) <= 128));
     }
 
-    /** Whether the string is an IP address, allowing leading zeros as most fields do in Kubernetes 1.32. */
+    /** Whether the string is an IP address, allowing leading zeros as most fields do in Kubernetes. */
     public static boolean isLenient(String text) {
         String plain = withoutLeadingZeros(text);
         return isV4(plain) || isV6(plain);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Schema.ListType;
 import dev.highlander.controlplane.apiserver.schema.Schema.Presence;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -86,14 +85,11 @@ public final class BuiltInSchemas {
         return node(definitionName);
     }
 
-    /** The ObjectMeta schema for custom resources, which omits an unset creationTimestamp instead of writing null. */
+    /** The ObjectMeta schema for custom resources, which also validates the metadata of embedded resources. */
     public Schema customMetadata() {
         SchemaNode metadata = node(OBJECT_META);
         Structure.Parts parts = new Structure.Parts(Schema.Type.OBJECT);
-        Map<String, SchemaNode> fields = new HashMap<>(metadata.body().fields());
-        fields.computeIfPresent("creationTimestamp",
-                (_, time) -> time.as(time.use().withPresence(Presence.AS_GIVEN)));
-        parts.fields = fields;
+        parts.fields = new HashMap<>(metadata.body().fields());
         parts.behavior = behaviors.getOrDefault(EMBEDDED_METADATA, TypeBehavior.NONE);
         return new SchemaNode(Structure.of(OBJECT_META, new Structure.Body(parts)), SchemaNode.Use.PLAIN);
     }

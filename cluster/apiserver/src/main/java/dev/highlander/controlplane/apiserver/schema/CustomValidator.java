@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An update is ratcheted. Keywords ignore unchanged values, and no list is checked for duplicates if the old object had any.
  */
 final class CustomValidator {
-    private static final String RULES_SKIPPED = "Invalid value: \"null\": some validation rules were not checked because the "
+    private static final String RULES_SKIPPED = "Invalid value: null: some validation rules were not checked because the "
             + "object was invalid; correct the existing errors to complete validation";
     private static final String STATUS = "status";
 
@@ -31,11 +31,11 @@ final class CustomValidator {
         finish(schema, object, old, problems);
     }
 
-    /** Validates a status update against only the status schema's keywords. Kubernetes 1.32 does not ratchet these. */
+    /** Validates a status update against only the status schema's keywords.  */
     static void validateStatus(SchemaNode schema, ObjectNode object, ObjectNode old, Problems problems) {
         SchemaNode status = schema.known(STATUS);
         if (status != null && object.has(STATUS)) {
-            KeywordValidator.validate(new Correlation(status, object.get(STATUS), null),
+            KeywordValidator.validate(new Correlation(status, object.get(STATUS), old.get(STATUS)),
                     FieldPath.of(STATUS), problems);
         }
         finish(schema, object, old, problems);

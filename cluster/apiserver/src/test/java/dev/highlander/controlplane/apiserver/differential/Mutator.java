@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -31,17 +30,7 @@ final class Mutator {
     private static final Pattern FIXED = Pattern.compile("/(apiVersion|kind|metadata/(uid|resourceVersion|managedFields"
             + "|creationTimestamp|deletionTimestamp|deletionGracePeriodSeconds|generation|selfLink|namespace))(/.*)?");
 
-    /** Behind feature gates that are off in 1.32: the real server drops them, this one keeps and validates them. */
-    private static final Pattern GATED = Pattern
-            .compile("(hostUsers|procMount|resizePolicy|resourceClaims|claims|resize"
-                    + "|supplementalGroupsPolicy|seLinuxChangePolicy|clusterTrustBundle|volumeAttributesClassName|preferredHolder"
-                    + "|resourceClaimStatuses|currentVolumeAttributesClassName|modifyVolumeStatus|allocatedResourcesStatus"
-                    + "|configSource|features)");
-
-    private static final Set<String> GATED_IN_TYPE = Set.of("Volume.image", "PodSpec.resources", "LeaseSpec.strategy",
-            "TypedObjectReference.namespace", "RollingUpdateStatefulSetStrategy.maxUnavailable",
-            "ContainerStatus.resources",
-            "ContainerStatus.allocatedResources", "ContainerStatus.user", "NodeStatus.config");
+    
 
     private final Map<String, List<JsonNode>> seen = new HashMap<>();
 
@@ -97,10 +86,7 @@ final class Mutator {
     }
 
     private static Map<String, Schema> fields(Schema schema) {
-        Map<String, Schema> fields = new TreeMap<>(schema.fields());
-        String type = schema.name().substring(schema.name().lastIndexOf('.') + 1);
-        fields.keySet().removeIf(name -> GATED.matcher(name).matches() || GATED_IN_TYPE.contains(type + "." + name));
-        return fields;
+        return new TreeMap<>(schema.fields());
     }
 
     private static Slot child(Slot parent, String key, String name, Schema schema) {

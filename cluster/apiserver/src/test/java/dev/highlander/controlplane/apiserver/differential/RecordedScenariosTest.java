@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Replays scenarios of custom resources against the responses that kube-apiserver 1.32.3 gave. */
+/** Replays scenarios of custom resources against the responses that kube-apiserver 1.34.3 gave. */
 class RecordedScenariosTest {
     @Test
     void everyRequestGetsTheResponseOfTheRealServer() throws IOException {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Replays cases of the differential test against the verdicts that kube-apiserver 1.32.3 gave. */
+/** Replays cases of the differential test against the verdicts that kube-apiserver 1.34.3 gave. */
 class RecordedVerdictsTest {
     /** A line of {@code verdicts.jsonl}. */
     record Recorded(String id, Write write, ObjectNode edits, Verdict verdict) {}

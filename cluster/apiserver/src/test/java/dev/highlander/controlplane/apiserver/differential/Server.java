@@ -20,15 +20,15 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** Sends requests to an API server as an administrator. */
 @FunctionalInterface
-interface Server {
+public interface Server {
     Response send(String method, String path, String mediaType, byte[] body) throws IOException;
 
     default Response send(String method, String path, byte[] body) throws IOException {
         return send(method, path, "application/json", body);
     }
 
-    /** A server over HTTPS; {@code credentials} holds its certificate {@code server.crt} and a {@code token}. */
-    static Server at(String url, Path credentials) throws IOException, GeneralSecurityException {
+    /** A client that trusts the certificate {@code server.crt} in {@code credentials}. */
+    static HttpClient client(Path credentials) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         try (InputStream certificate = Files.newInputStream(credentials.resolve("server.crt"))) {
@@ -39,8 +39,13 @@ interface Server {
         trust.init(trusted);
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, trust.getTrustManagers(), null);
-        HttpClient client = HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1)
+        return HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY).build();
+    }
+
+    /** A server over HTTPS; {@code credentials} holds its certificate {@code server.crt} and a {@code token}. */
+    static Server at(String url, Path credentials) throws IOException, GeneralSecurityException {
+        HttpClient client = client(credentials);
         String token = Files.readString(credentials.resolve("token")).strip();
         return (method, path, mediaType, body) -> {
             try {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the suites of Go operators rely on: nulls, ratcheting and the wording of errors, as in Kubernetes 1.32.3. */
+/** What the suites of Go operators rely on: nulls, ratcheting and the wording of errors, as in Kubernetes 1.34.3. */
 class CustomResourceWritesTest {
     private static final ServerInMemory SERVER = new ServerInMemory();
     private static final AtomicInteger GROUPS = new AtomicInteger();
@@ -66,7 +66,7 @@ class CustomResourceWritesTest {
         define("{type: array, x-kubernetes-list-type: map, x-kubernetes-list-map-keys: [name], "
                 + "items: {type: object, required: [name], properties: {name: {type: string}}}}");
         assertThat(message(create("[{name: a}, {name: a}]")))
-                .endsWith("spec.x[1]: Duplicate value: map[string]interface {}{\"name\":\"a\"}");
+                .endsWith("spec.x[1]: Duplicate value: {\"name\":\"a\"}");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.highlander.controlplane.apiserver.http.Exchange.Peer;
 import dev.highlander.controlplane.apiserver.http.Handler;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.apiserver.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -141,7 +142,7 @@ final class Replay {
         for (String field : List.of("compiler", "gitCommit", "goVersion", "platform")) {
             version.put(field, "<version>");
         }
-        return version.put("gitVersion", "v1.32.<version>");
+        return version.put("gitVersion", "v" + KubernetesVersion.RELEASE + ".<version>");
     }
 
     /** Bodies that were too large to record are described by their step's note. */

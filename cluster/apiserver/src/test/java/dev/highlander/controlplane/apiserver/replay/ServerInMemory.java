@@ -63,7 +63,11 @@ public final class ServerInMemory implements AutoCloseable {
         return server.registry().snapshot();
     }
 
-    /** The server's health checks. */
+    Store store() {
+return store;
+}
+
+/** The server's health checks. */
     HealthChecks health() {
         return server.health();
     }

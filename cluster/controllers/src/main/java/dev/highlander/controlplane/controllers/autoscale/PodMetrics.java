@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
@@ -81,7 +82,7 @@ final class PodMetrics {
     private static String words(KubernetesClientException failure) {
         return failure.getCode() == 404
                 ? "the server could not find the requested resource (get pods.metrics.k8s.io)"
-                : String.valueOf(failure.getMessage());
+                : requireNonNullElse(failure.getMessage(), String.valueOf(failure.getCause()));
     }
 
     /** Parses a Go duration such as {@code 15.02s} or {@code 1m0s}. */
@@ -98,6 +99,12 @@ final class PodMetrics {
     static Map<String, Long> requests(List<Pod> pods, String resource, String container) throws UnavailableException {
         Map<String, Long> requests = new HashMap<>();
         for (Pod pod : pods) {
+ResourceRequirements own = pod.getSpec().getResources();
+Quantity ofPod = own == null ? null : own.getRequests().get(resource);
+if (container.isEmpty() && ofPod != null) {
+requests.put(pod.getMetadata().getName(), milli(ofPod));
+continue;
+}
             long sum = 0;
             for (Container one : pod.getSpec().getContainers()) {
                 if (container.isEmpty() || container.equals(one.getName())) {

@@ -82,9 +82,10 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean nodeUnkno
                 : node.getMetadata().getLabels().get(ZONE);
     }
 
-    /** Returns a hint for the endpoint's own zone if trafficDistribution is PreferClose. */
+    /** Returns a hint for the endpoint's own zone if trafficDistribution is PreferSameZone, or its older name. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String zone) {
-        return zone != null && "PreferClose".equals(service.getSpec().getTrafficDistribution())
+        String distribution = service.getSpec().getTrafficDistribution();
+return zone != null && ("PreferSameZone".equals(distribution) || "PreferClose".equals(distribution))
                 ? new EndpointHintsBuilder().addNewForZone().withName(zone).endForZone().build()
                 : null;
     }

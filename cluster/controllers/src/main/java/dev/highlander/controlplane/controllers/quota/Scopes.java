@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Matches pods against a ResourceQuota's scopes. A scoped quota applies only to pods. Pure.
+ * Matches pods and claims against a ResourceQuota's scopes. A scoped quota applies to nothing else. Pure.
  *
  * @param all the requirements, all of which must hold
  */
@@ -44,27 +45,36 @@ record Scopes(List<ScopedResourceSelectorRequirement> all) {
         return all.stream().allMatch(scope -> holds(scope, pod.getSpec()));
     }
 
-    private static boolean holds(ScopedResourceSelectorRequirement scope, PodSpec spec) {
+    boolean match(PersistentVolumeClaim claim) {
+return all.stream().allMatch(scope -> scope.getScopeName().equals("VolumeAttributesClass") && selects(scope, claim.getSpec().getVolumeAttributesClassName()));
+}
+
+private static boolean selects(ScopedResourceSelectorRequirement scope, @Nullable String className) {
+String name = requireNonNullElse(className, "");
+return switch (scope.getOperator()) {
+case "In" -> scope.getValues().contains(name);
+case "NotIn" -> !scope.getValues().contains(name);
+case "DoesNotExist" -> name.isEmpty();
+default -> !name.isEmpty();
+};
+}
+
+private static boolean holds(ScopedResourceSelectorRequirement scope, PodSpec spec) {
         return switch (scope.getScopeName()) {
             case "Terminating" -> spec.getActiveDeadlineSeconds() != null;
             case "NotTerminating" -> spec.getActiveDeadlineSeconds() == null;
             case "BestEffort" -> isBestEffort(spec);
             case "NotBestEffort" -> !isBestEffort(spec);
-            case "PriorityClass" -> {
-                String name = requireNonNullElse(spec.getPriorityClassName(), "");
-                yield switch (scope.getOperator()) {
-                    case "In" -> scope.getValues().contains(name);
-                    case "NotIn" -> !scope.getValues().contains(name);
-                    case "DoesNotExist" -> name.isEmpty();
-                    default -> !name.isEmpty();
-                };
-            }
+            case "PriorityClass" -> selects(scope, spec.getPriorityClassName());
             case "CrossNamespacePodAffinity" -> spec.getAffinity() != null && crossesNamespaces(spec.getAffinity());
             default -> false;
         };
     }
 
     private static boolean isBestEffort(PodSpec spec) {
+if (spec.getResources() != null && (asks(spec.getResources().getRequests()) || asks(spec.getResources().getLimits()))) {
+return false;
+}
         return Stream.of(spec.getContainers(), requireNonNullElse(spec.getInitContainers(), List.<Container>of()))
                 .flatMap(List::stream).map(Container::getResources).noneMatch(resources -> resources != null
                         && (asks(resources.getRequests()) || asks(resources.getLimits())));

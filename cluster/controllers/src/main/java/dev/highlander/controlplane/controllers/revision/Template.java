@@ -37,16 +37,15 @@ public record Template(ObjectNode data) {
     }
 
     /**
-     * The patch as Kubernetes 1.32 writes it, with sorted keys and a null {@code creationTimestamp} in each metadata: its tools find an
+     * The patch as Kubernetes writes it, with sorted keys: its tools find an
      * owner's revision by comparing these bytes with their own.
      */
     JsonNode stored() {
-        ObjectNode copy = data.deepCopy();
-        metadata(copy).forEach(metadata -> metadata.putIfAbsent("creationTimestamp", metadata.nullNode()));
-        return sorted(copy);
+        return sorted(data);
     }
 
-    private static ObjectNode withoutCreationTimes(ObjectNode data) {
+    /** Revisions from before Kubernetes 1.34 have a null {@code creationTimestamp}, and still stand for the same template. */
+private static ObjectNode withoutCreationTimes(ObjectNode data) {
         metadata(data).stream().filter(metadata -> metadata.path("creationTimestamp").isNull())
                 .forEach(metadata -> metadata.remove("creationTimestamp"));
         return data;

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.revision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -40,11 +41,19 @@ class TemplateTest {
     void theStoredPatchHasTheBytesThatKubernetesCompares() {
         Template template = Template.of(template("i:1"));
         assertThat(template.stored()).hasToString("""
-                {"spec":{"template":{"$patch":"replace","metadata":{"creationTimestamp":null,\
+                {"spec":{"template":{"$patch":"replace","metadata":{\
                 "labels":{"a":"1","b":"2"}},"spec":{"containers":[{"image":"i:1","name":"main",\
                 "resources":{"requests":{"cpu":"500m"}}}],"terminationGracePeriodSeconds":30}}}}""");
         assertThat(Template.held(template.stored())).isEqualTo(template);
     }
+
+@Test
+void aRevisionWithANullCreationTimestampHoldsTheSameTemplate() {
+Template template = Template.of(template("i:1"));
+JsonNode earlier = template.stored();
+earlier.withObject("/spec/template/metadata").putNull("creationTimestamp");
+assertThat(Template.held(earlier)).isEqualTo(template);
+}
 
     @Test
     void theHashFollowsTheContentAndTheCollisions() {

@@ -132,7 +132,7 @@ public record Environment(Map<String, String> variables, List<String> command, L
         return value;
     }
 
-    /** Whether Kubernetes 1.32 accepts the variable name: printable ASCII except the equals sign. */
+    /** Whether Kubernetes accepts the variable name: printable ASCII except the equals sign. */
     private static boolean isName(String name) {
         return !name.isEmpty() && name.chars().allMatch(c -> c >= ' ' && c <= '~' && c != '=');
     }

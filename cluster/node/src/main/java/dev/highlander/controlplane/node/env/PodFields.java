@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceFieldSelector;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -78,7 +79,9 @@ public record PodFields(Pod pod, String address, String machine, Map<String, Qua
             Quantity request = requests.get(name);
             return request == null ? BigDecimal.ZERO : number(request);
         }
-        Quantity limit = limits.getOrDefault(name, allocatable.get(name));
+        ResourceRequirements ofPod = pod.getSpec().getResources();
+Map<String, Quantity> defaults = ofPod != null && ofPod.getLimits().containsKey(name) ? ofPod.getLimits() : allocatable;
+Quantity limit = limits.getOrDefault(name, defaults.get(name));
         return limit == null ? BigDecimal.ZERO : number(limit);
     }
 

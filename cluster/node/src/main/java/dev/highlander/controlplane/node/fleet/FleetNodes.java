@@ -79,7 +79,7 @@ final class FleetNodes implements Reconciler<String> {
     /**
      * Creates the reconciler.
      *
-     * @param version the reported kubelet version, such as {@code v1.32.0}
+     * @param version the reported kubelet version, in the form {@code vMAJOR.MINOR.PATCH}
      * @param shown looks up a cached Node
      */
     FleetNodes(Simulation simulation, ApiRequests api, String version, InstantSource clock,

@@ -69,7 +69,7 @@ public final class SimulatedFleet implements AutoCloseable {
      * Starts the nodes, which register in the background.
      *
      * @param client the caller closes it
-     * @param version the reported kubelet version, such as {@code v1.32.0}
+     * @param version the reported kubelet version, in the form {@code vMAJOR.MINOR.PATCH}
      * @param clock the wall clock for statuses
      * @param time the monotonic clock for delays
      */

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.pressure;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,9 @@ public record PodUse(Pod pod, Map<String, Long> containers, Map<String, Long> vo
 
     /** Returns usage minus requests. */
     long excess(Signal signal) {
-        return total() - pod.getSpec().getContainers().stream().mapToLong(container -> requested(container, signal))
-                .sum();
+        ResourceRequirements own = pod.getSpec().getResources();
+long ofContainers = pod.getSpec().getContainers().stream().mapToLong(container -> requested(container, signal)).sum();
+return total() - Math.max(ofContainers, own == null ? 0 : bytes(own.getRequests(), signal));
     }
 
     int priority() {

@@ -38,12 +38,12 @@ final class GrpcHealthCheck {
     private GrpcHealthCheck() {}
 
     /** Succeeds if the server reports the service, or itself for an empty name, as {@code SERVING} within the timeout. */
-    static ProbeResult call(String host, int port, String service, Duration timeout) {
+    static ProbeResult call(String userAgent, String host, int port, String service, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         String address = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), millisUntil(deadline));
-            socket.getOutputStream().write(request(address, service));
+            socket.getOutputStream().write(request(userAgent, address, service));
             return interpret(response(socket, deadline), service);
         } catch (SocketTimeoutException _) {
             return ProbeResult
@@ -55,11 +55,11 @@ final class GrpcHealthCheck {
         }
     }
 
-    private static byte[] request(String authority, String service) throws IOException {
+    private static byte[] request(String userAgent, String authority, String service) throws IOException {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         List<String> fields = List.of(":method", "POST", ":scheme", "http", ":path", "/grpc.health.v1.Health/Check",
                 ":authority", authority, "content-type", "application/grpc", "te", "trailers", "user-agent",
-                "kube-probe/1.32");
+                userAgent);
         for (int i = 0; i < fields.size(); i++) {
             if (i % 2 == 0) {
                 headers.write(0); // a literal field without indexing (RFC 7541, 6.2.2)

@@ -46,7 +46,8 @@ public final class Prober implements AutoCloseable {
 
     private final ContainerRuntime runtime;
     private final String address;
-    private final HttpClient http;
+    private final String userAgent;
+private final HttpClient http;
 
     /**
      * Creates a prober.
@@ -55,6 +56,12 @@ public final class Prober implements AutoCloseable {
      * @param address the default host for pods without their own IP
      */
     public Prober(ContainerRuntime runtime, String address) {
+this(runtime, address, "unknown");
+}
+
+/** Creates a prober whose user agent has the major and minor number of a kubelet version. */
+public Prober(ContainerRuntime runtime, String address, String kubeletVersion) {
+this.userAgent = "kube-probe/" + kubeletVersion.replaceFirst("^v(\\d+\\.\\d+).*", "$1");
         this.runtime = runtime;
         this.address = address;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
@@ -126,7 +133,7 @@ public final class Prober implements AutoCloseable {
 
     /** Calls the gRPC health service; success is {@code SERVING}. */
     ProbeResult grpc(Attempt attempt, GRPCAction action, Duration timeout) {
-        return GrpcHealthCheck.call(host(attempt, null), action.getPort(),
+        return GrpcHealthCheck.call(userAgent, host(attempt, null), action.getPort(),
                 action.getService() == null ? "" : action.getService(), timeout);
     }
 
@@ -164,7 +171,7 @@ public final class Prober implements AutoCloseable {
                 agent |= header.getName().equalsIgnoreCase("user-agent");
             }
         }
-        return (agent ? request : request.header("User-Agent", "kube-probe/1.32")).build();
+        return (agent ? request : request.header("User-Agent", userAgent)).build();
     }
 
     private String host(Attempt attempt, @Nullable String host) {

@@ -65,13 +65,13 @@ class GrpcHealthCheckTest {
     @Test
     void aServerThatNeverRespondsTimesOut() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(GrpcHealthCheck.call("127.0.0.1", silent.getLocalPort(), "", Duration.ofSeconds(1))).isEqualTo(
+            assertThat(GrpcHealthCheck.call("kube-probe", "127.0.0.1", silent.getLocalPort(), "", Duration.ofSeconds(1))).isEqualTo(
                     ProbeResult.bad("timeout: health rpc to 127.0.0.1:" + silent.getLocalPort()
                             + " did not complete within 1s"));
         }
     }
 
     private ProbeResult call(String service) {
-        return GrpcHealthCheck.call("127.0.0.1", server.getPort(), service, TIMEOUT);
+        return GrpcHealthCheck.call("kube-probe", "127.0.0.1", server.getPort(), service, TIMEOUT);
     }
 }

@@ -111,10 +111,6 @@ public final class BuiltInKinds {
                 row.path("annotationsCount").asBoolean(false)));
         Printer printer = printers.of(groupVersion, plural);
         Map<String, Subresource> subresources = subresources(groupVersion, resource);
-        for (String unannounced : texts(row.path("unannounced"))) {
-            subresources.put(unannounced, new Subresource(unannounced, Set.of(Verb.GET, Verb.PATCH, Verb.UPDATE), kind,
-                    groupVersion, List.of()));
-        }
         return new Kind(groupVersion, names, scope, verbs(resource.path("verbs")), subresources,
                 schema(groupVersion, kind), strategy, printer, texts(row.path("selectable")), scale(row.path("scale")),
                 nameRule, storage(groupVersion, plural, row), false);

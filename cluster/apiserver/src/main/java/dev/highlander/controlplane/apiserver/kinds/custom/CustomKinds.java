@@ -9,7 +9,6 @@ import dev.highlander.controlplane.apiserver.kinds.NameRule;
 import dev.highlander.controlplane.apiserver.kinds.Names;
 import dev.highlander.controlplane.apiserver.kinds.ScalePaths;
 import dev.highlander.controlplane.apiserver.kinds.Scope;
-import dev.highlander.controlplane.apiserver.kinds.Storage;
 import dev.highlander.controlplane.apiserver.kinds.Subresource;
 import dev.highlander.controlplane.apiserver.kinds.Verb;
 import dev.highlander.controlplane.apiserver.schema.BuiltInSchemas;
@@ -17,7 +16,7 @@ import dev.highlander.controlplane.apiserver.schema.Schema;
 import dev.highlander.controlplane.apiserver.schema.StructuralSchemas;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,8 +72,10 @@ public final class CustomKinds {
         JsonNode spec = definition.path("spec");
         String group = spec.path("group").asText();
         List<JsonNode> versions = new ArrayList<>();
-        String stored = "";
+        Map<String, Schema> schemas = new HashMap<>();
+String stored = "";
         for (JsonNode version : spec.path("versions")) {
+schemas.put(group + "/" + version.path("name").asText(), StructuralSchemas.compile(version.path("schema").get("openAPIV3Schema"), spec.path("preserveUnknownFields").asBoolean(), builtIn));
             if (version.path("storage").asBoolean()) {
                 stored = version.path("name").asText();
             }
@@ -83,23 +84,18 @@ public final class CustomKinds {
             }
         }
         versions.sort((one, other) -> VersionOrder.compare(one.path("name").asText(), other.path("name").asText()));
-        GroupVersion storage = new GroupVersion(group, stored);
-        // Objects stay in a former storage version until they are rewritten.
-        boolean mixed = definition.path("status").path("storedVersions").size() > 1;
-        VersionConverter converter = converters.apply(definition);
-        return versions.stream().map(version -> kind(spec, version, storage, mixed, converter)).toList();
+        CustomStorage storage = new CustomStorage(definition, new GroupVersion(group, stored), schemas, converters.apply(definition));
+return versions.stream().map(version -> kind(spec, version, storage)).toList();
     }
 
-    private Kind kind(JsonNode spec, JsonNode version, GroupVersion storage, boolean mixed,
-            VersionConverter converter) {
-        GroupVersion own = new GroupVersion(storage.group(), version.path("name").asText());
+    private Kind kind(JsonNode spec, JsonNode version, CustomStorage storage) {
+        GroupVersion own = new GroupVersion(spec.path("group").asText(), version.path("name").asText());
         JsonNode given = spec.path("names");
         String kind = given.path("kind").asText();
         Names names = new Names(kind, given.path("listKind").asText(kind + "List"), given.path("plural").asText(),
                 given.path("singular").asText(), texts(given.path("shortNames")), texts(given.path("categories")));
         Scope scope = spec.path("scope").asText().equals("Namespaced") ? Scope.NAMESPACED : Scope.CLUSTER;
-        JsonNode structure = version.path("schema").get("openAPIV3Schema");
-        Schema schema = StructuralSchemas.compile(structure, spec.path("preserveUnknownFields").asBoolean(), builtIn);
+        Schema schema = storage.schema(own);
         JsonNode subresources = version.path("subresources");
         List<String> selectable = new ArrayList<>();
         version.path("selectableFields").forEach(field -> selectable.add(field.path("jsonPath").asText().substring(1)));
@@ -109,7 +105,7 @@ public final class CustomKinds {
                         deprecation(own, kind, version)),
                 CustomPrinter.of(version.path("additionalPrinterColumns")), List.copyOf(selectable),
                 scale, NameRule.DNS_SUBDOMAIN,
-                storage(names.plural(), own, storage, mixed, converter),
+                storage.of(own),
                 true);
     }
 
@@ -142,37 +138,6 @@ public final class CustomKinds {
         return new ScalePaths(JsonPath.parse(scale.path("specReplicasPath").asText()).pointer(),
                 JsonPath.parse(scale.path("statusReplicasPath").asText()).pointer(),
                 selector.isEmpty() ? null : JsonPath.parse(selector).pointer());
-    }
-
-    private static Storage storage(String plural, GroupVersion own, GroupVersion stored, boolean mixed,
-            VersionConverter converter) {
-        String collection = plural + "." + own.group();
-        return own.equals(stored) && !mixed
-                ? Storage.same(collection, stored)
-                : new Storage(collection, stored, new ToVersion(stored.apiVersion(), converter),
-                        new ToVersion(own.apiVersion(), converter));
-    }
-
-    /** Converts objects to a version, skipping those that already have it. */
-    private record ToVersion(String apiVersion, VersionConverter converter) implements Storage.Together {
-        @Override
-        public ObjectNode apply(ObjectNode object) {
-            return all(List.of(object)).getFirst();
-        }
-
-        @Override
-        public List<ObjectNode> all(List<ObjectNode> objects) {
-            List<ObjectNode> others = objects.stream().filter(object -> !isThere(object)).toList();
-            if (others.isEmpty()) {
-                return objects;
-            }
-            Iterator<ObjectNode> converted = converter.convert(others, apiVersion).iterator();
-            return objects.stream().map(object -> isThere(object) ? object : converted.next()).toList();
-        }
-
-        private boolean isThere(ObjectNode object) {
-            return object.path("apiVersion").asText().equals(apiVersion);
-        }
     }
 
     private static List<String> texts(JsonNode list) {

@@ -55,13 +55,6 @@ record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable Scale
     }
 
     @Override
-    public void validateStatusByRules(ObjectNode object, ObjectNode old, Problems problems) {
-        if (!Validator.blocksRules(problems)) {
-            rules.validateWithoutRatcheting(object, old, problems);
-        }
-    }
-
-    @Override
     public boolean allowsUnconditionalUpdate() {
         return false;
     }

@@ -130,9 +130,9 @@ final class CoreRows {
         hard.forEach((name, amount) -> (name.startsWith("limits.") ? limits : requests)
                 .add(name + ": " + used.path(name).asText("0") + "/" + amount));
         cells.add(CellText.name(quota))
-                .add(CellText.age(quota, now))
                 .add(String.join(", ", requests))
-                .add(String.join(", ", limits));
+                .add(String.join(", ", limits))
+.add(CellText.age(quota, now));
     }
 
     static void componentStatus(ObjectNode component, Instant now, Cells cells) {

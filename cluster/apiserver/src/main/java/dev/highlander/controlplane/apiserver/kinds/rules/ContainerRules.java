@@ -119,24 +119,39 @@ final class ContainerRules {
         LISTS.forEach(list -> Check.each(spec, list, path, check));
     }
 
-    /** Validates the container fields that depend on the rest of the pod: volume devices and sleep hooks. */
+    /** Validates the container fields that depend on the rest of the pod: devices, resizing, /proc and sleep hooks. */
     static void inPod(ObjectNode spec, List<String> volumes, FieldPath path, Problems problems) {
         long grace = Tree.number(spec, "terminationGracePeriodSeconds");
         each(spec, path, (container, here) -> {
+PodLevelResources.checkClaimsOf(container, spec, here, problems);
+SecurityRules.userNamespace(container, spec, here, problems);
+resizePolicy(container, spec, here, problems);
             Check.each(container, "volumeDevices", here,
                     (device, at) -> device(device, container, spec, volumes, at, problems));
             Tree.view(container, "lifecycle").forEachEntry((hook, handler) -> {
                 JsonNode seconds = handler.path("sleep").path("seconds");
                 if (seconds.isNumber() && handler.size() == 1
-                        && (seconds.longValue() < 1 || seconds.longValue() > grace)) {
+                        && (seconds.longValue() < 0 || seconds.longValue() > grace)) {
                     problems.invalid(here.field("lifecycle").field(hook).field("sleep"), seconds,
-                            "must be greater than 0 and less than terminationGracePeriodSeconds (" + grace + ")");
+                            "must be non-negative and less than terminationGracePeriodSeconds (" + grace + ")");
                 }
             });
         });
     }
 
-    private static void device(JsonNode device, JsonNode container, ObjectNode spec, List<String> volumes,
+    private static void resizePolicy(JsonNode container, ObjectNode spec, FieldPath path, Problems problems) {
+List<String> resources = new ArrayList<>(0);
+Check.each(container, "resizePolicy", path, (policy, at) -> {
+if (resources.contains(Tree.text(policy, "resourceName"))) {
+problems.duplicate(at, policy.path("resourceName"));
+}
+resources.add(Tree.text(policy, "resourceName"));
+Check.oneOf(policy, "resourceName", at, problems, List.of("cpu", "memory"));
+Check.oneOf(policy, "restartPolicy", at, problems, Tree.text(spec, "restartPolicy").equals("Never") ? List.of("NotRequired") : List.of("NotRequired", "RestartContainer"));
+});
+}
+
+private static void device(JsonNode device, JsonNode container, ObjectNode spec, List<String> volumes,
             FieldPath path,
             Problems problems) {
         String name = Tree.text(device, "name");

@@ -28,7 +28,7 @@ final class ExpressionRules {
     static void conditions(JsonNode webhook, FieldPath path, Problems problems) {
         ArrayNode conditions = Tree.list(webhook, "matchConditions");
         if (!conditions.isEmpty()) {
-            conditions(conditions, path.field("matchConditions"), new WriteExpressions(false), problems);
+            conditions(conditions, path.field("matchConditions"), WriteExpressions.strict(false), problems);
         }
     }
 
@@ -58,7 +58,7 @@ final class ExpressionRules {
             Check.format(spec.path("paramKind"), "kind", path.field("paramKind"), problems,
                     text -> NameFormats.dns1035Label(text.toLowerCase(Locale.ROOT)));
         }
-        WriteExpressions compiler = new WriteExpressions(parameters);
+        WriteExpressions compiler = WriteExpressions.strict(parameters);
         conditions(Tree.list(spec, "matchConditions"), path.field("matchConditions"), compiler, problems);
         variables(Tree.list(spec, "variables"), path.field("variables"), compiler, problems);
         ArrayNode validations = Tree.list(spec, "validations");
@@ -103,7 +103,6 @@ final class ExpressionRules {
     }
 
     private static void validation(JsonNode validation, FieldPath path, WriteExpressions compiler, Problems problems) {
-        String source = Tree.text(validation, "expression").strip();
         String message = Tree.text(validation, "message");
         compile(validation, "expression", path, compiler, Result.BOOL, problems);
         if (!Tree.text(validation, "messageExpression").isEmpty()) {
@@ -113,9 +112,7 @@ final class ExpressionRules {
             problems.invalid(path.field("message"), message, "message must be non-empty if specified");
         } else if (message.strip().contains("\n")) {
             problems.invalid(path.field("message"), message, "message must not contain line breaks");
-        } else if (source.contains("\n") && message.isEmpty()) {
-            problems.required(path.field("message"), "message must be specified if expression contains line breaks");
-        }
+        } 
         Check.oneOfIfGiven(validation, "reason", path, problems, REASONS);
     }
 

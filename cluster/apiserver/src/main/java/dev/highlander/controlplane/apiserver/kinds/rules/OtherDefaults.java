@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.kinds.rules;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Defaulting for NetworkPolicies and RBAC subjects. */
+/** Defaulting for NetworkPolicies, device requests and RBAC subjects. */
 final class OtherDefaults {
     private OtherDefaults() {}
 
@@ -22,4 +22,11 @@ final class OtherDefaults {
             Tree.orTextIfEmpty(subject, "apiGroup", "rbac.authorization.k8s.io");
         }
     }
+
+static void deviceRequest(ObjectNode request) {
+Tree.orTextIfEmpty(request, "allocationMode", "ExactCount");
+if (Tree.text(request, "allocationMode").equals("ExactCount")) {
+Tree.orNumberIfZero(request, "count", 1);
+}
+}
 }

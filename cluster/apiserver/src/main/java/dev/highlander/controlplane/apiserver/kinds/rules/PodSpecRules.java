@@ -72,7 +72,9 @@ final class PodSpecRules {
                 problems);
         namesAndNumbers(spec, path, problems);
         ContainerRules.inPod(spec, volumes, path, problems);
-        OperatingSystemRules.check(spec, path, problems);
+        PodLevelResources.check(spec, path, problems);
+PodLevelResources.checkClaims(spec, path, problems);
+OperatingSystemRules.check(spec, path, problems);
         ResourceRules.overhead(Tree.view(spec, "overhead"), path.field("overhead"), problems);
     }
 
@@ -131,7 +133,10 @@ final class PodSpecRules {
         for (int i = 0; i < searches.size(); i++) {
             String search = searches.get(i).asText();
             String domain = search.endsWith(".") ? search.substring(0, search.length() - 1) : search;
-            Check.format(domain, path.field("searches").index(i), problems, NameFormats::dnsSubdomain);
+            if (!search.equals(".")) {
+// A label may have underscores at its start and within, as in _sip._tcp.
+Check.format(domain, path.field("searches").index(i), problems, name -> NameFormats.dnsSubdomain(name.replaceAll("(^|\\.)_(?=[a-z0-9])", "$1a").replace('_', '-')));
+}
         }
         ArrayNode options = Tree.list(config, "options");
         for (int i = 0; i < options.size(); i++) {

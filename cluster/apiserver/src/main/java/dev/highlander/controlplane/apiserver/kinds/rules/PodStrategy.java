@@ -20,6 +20,7 @@ final class PodStrategy implements Strategy {
     public void prepareForCreate(ObjectNode created) {
         ObjectNode spec = Tree.make(created, "spec");
         graceOfAtLeastOne(spec);
+PodLevelResources.fillRequests(spec);
         SchedulingRules.applyLabelKeys(created);
         PodAnnotationRules.mirrorAppArmor(created);
         ObjectNode status = created.putObject("status");
@@ -37,6 +38,7 @@ final class PodStrategy implements Strategy {
     @Override
     public void prepareForUpdate(ObjectNode updated, ObjectNode old) {
         ObjectNode before = Tree.view(old, "spec");
+PodLevelResources.keepRequests(Tree.make(updated, "spec"), before);
         if (Tree.number(before, "terminationGracePeriodSeconds") < 0) {
             graceOfAtLeastOne(Tree.make(updated, "spec"));
         }
@@ -52,7 +54,11 @@ final class PodStrategy implements Strategy {
             metadata.set("ownerReferences", owners);
         }
         ObjectNode status = Tree.make(updated, "status");
-        Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosClass"));
+        if (!status.has("observedGeneration") && old.path("status").has("observedGeneration")) {
+// An older client drops the field that it does not know.
+status.set("observedGeneration", old.path("status").path("observedGeneration"));
+}
+Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosClass"));
         if (Tree.text(status, "qosClass").isEmpty()) {
             status.remove("qosClass");
         }
@@ -126,7 +132,7 @@ final class PodStrategy implements Strategy {
 
     @Override
     public List<String> warnings(ObjectNode object) {
-        return PodWarnings.of(Tree.view(object, "spec"), SPEC);
+        return PodWarnings.of(object, FieldPath.ROOT);
     }
 
     @Override

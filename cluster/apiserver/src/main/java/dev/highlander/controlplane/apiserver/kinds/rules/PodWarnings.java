@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Client warnings for valid but suspicious pod specs, such as deprecated volume types or duplicate variables and ports.
@@ -24,8 +25,23 @@ final class PodWarnings {
 
     private PodWarnings() {}
 
-    static List<String> of(ObjectNode spec, FieldPath path) {
-        List<String> found = new ArrayList<>(0);
+    /** The warnings for objects that have a pod template at these fields. */
+static Function<ObjectNode, List<String>> ofTemplate(String... fields) {
+return object -> of(object.at("/" + String.join("/", fields)), FieldPath.of(String.join(".", fields)));
+}
+
+static List<String> ofClaim(ObjectNode claim) {
+List<String> found = new ArrayList<>(0);
+fractionalBytes(claim.path("spec"), FieldPath.of("spec"), found);
+return found;
+}
+
+/** The warnings for a pod or a pod template. */
+static List<String> of(JsonNode pod, FieldPath root) {
+JsonNode spec = pod.path("spec");
+FieldPath path = root.field("spec");
+List<String> found = new ArrayList<>(0);
+appArmorAnnotations(pod, root, found);
         ArrayNode volumes = Tree.list(spec, "volumes");
         for (int i = 0; i < volumes.size(); i++) {
             for (Map.Entry<String, JsonNode> field : volumes.get(i).properties()) {
@@ -51,16 +67,32 @@ final class PodWarnings {
         return found;
     }
 
-    private static void container(JsonNode container, FieldPath path, List<String> found) {
-        for (Map.Entry<String, JsonNode> request : Tree.view(Tree.view(container, "resources"), "requests")
-                .properties()) {
-            String amount = request.getValue().asText();
-            if (amount.endsWith("m") && !request.getKey().equals("cpu")) {
-                found.add(path.field("resources").field("requests").key(request.getKey()) + ": fractional byte value \""
-                        + amount + "\" is invalid, must be an integer");
-            }
-        }
-        ArrayNode variables = Tree.list(container, "env");
+    private static void appArmorAnnotations(JsonNode pod, FieldPath root, List<String> found) {
+JsonNode annotations = pod.path("metadata").path("annotations");
+if (annotations.isEmpty() || pod.path("spec").path("securityContext").has("appArmorProfile")) {
+return;
+}
+ContainerRules.all(pod.path("spec")).forEach(container -> {
+String key = "container.apparmor.security.beta.kubernetes.io/" + Tree.text(container, "name");
+if (annotations.has(key) && !container.path("securityContext").has("appArmorProfile")) {
+found.add(root.field("metadata").field("annotations").key(key) + ": deprecated since v1.30; use the \"appArmorProfile\" field instead");
+}
+});
+}
+
+private static void fractionalBytes(JsonNode owner, FieldPath path, List<String> found) {
+for (String side : List.of("limits", "requests")) {
+owner.path("resources").path(side).forEachEntry((name, amount) -> {
+if (amount.asText().endsWith("m") && !name.equals("cpu")) {
+found.add(path.field("resources").field(side).key(name) + ": fractional byte value " + amount + " is invalid, must be an integer");
+}
+});
+}
+}
+
+private static void container(JsonNode container, FieldPath path, List<String> found) {
+fractionalBytes(container, path, found);
+ArrayNode variables = Tree.list(container, "env");
         Set<String> names = new HashSet<>();
         for (int i = 0; i < variables.size(); i++) {
             String name = Tree.text(variables.get(i), "name");

@@ -3,10 +3,11 @@ package dev.highlander.controlplane.apiserver.kinds.rules;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Quantity;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Computes a pod's QoS class from its containers' requests and limits. */
+/** Computes a pod's QoS class from its own requests and limits, or else from those of its containers. */
 final class QualityOfService {
     private static final List<String> RESOURCES = List.of("cpu", "memory");
 
@@ -16,9 +17,15 @@ final class QualityOfService {
     static String of(ObjectNode spec) {
         boolean asks = false;
         boolean guaranteed = true;
-        for (String list : List.of("containers", "initContainers")) {
-            for (JsonNode container : Tree.list(spec, list)) {
-                ObjectNode resources = Tree.view(container, "resources");
+        List<JsonNode> owners = new ArrayList<>();
+if (spec.path("resources").isEmpty()) {
+spec.path("containers").forEach(owners::add);
+spec.path("initContainers").forEach(owners::add);
+} else {
+owners.add(spec);
+}
+for (JsonNode owner : owners) {
+                ObjectNode resources = Tree.view(owner, "resources");
                 ObjectNode requests = Tree.view(resources, "requests");
                 ObjectNode limits = Tree.view(resources, "limits");
                 for (String resource : RESOURCES) {
@@ -28,9 +35,8 @@ final class QualityOfService {
                     asks |= limited || isPositive(request);
                     guaranteed &= limited && (request == null || isSame(request, limit));
                 }
-            }
-        }
-        return !asks ? "BestEffort" : guaranteed ? "Guaranteed" : "Burstable";
+}
+return !asks ? "BestEffort" : guaranteed ? "Guaranteed" : "Burstable";
     }
 
     private static boolean isPositive(@Nullable JsonNode amount) {

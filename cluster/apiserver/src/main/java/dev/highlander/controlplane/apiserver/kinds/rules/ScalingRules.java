@@ -21,7 +21,7 @@ final class ScalingRules {
     private static final List<String> METRIC_TYPES = List.of("ContainerResource", "External", "Object", "Pods",
             "Resource");
     private static final List<String> SCOPES = List.of("BestEffort", "CrossNamespacePodAffinity", "NotBestEffort",
-            "NotTerminating", "PriorityClass", "Terminating");
+            "NotTerminating", "PriorityClass", "Terminating", "VolumeAttributesClass");
     private static final List<String> DEFAULTS = List.of("default", "defaultRequest");
 
     private ScalingRules() {}
@@ -53,7 +53,9 @@ final class ScalingRules {
             problems.invalid(SPEC.field("maxReplicas"), spec.path("maxReplicas"),
                     "must be greater than or equal to `minReplicas`");
         }
-        reference(Tree.view(spec, "scaleTargetRef"), SPEC.field("scaleTargetRef"), problems);
+        ObjectNode target = Tree.view(spec, "scaleTargetRef");
+reference(target, SPEC.field("scaleTargetRef"), problems);
+Check.invalidIf(!Tree.text(target, "kind").equals("ReplicationController") && Tree.text(target, "apiVersion").indexOf('/') < 1, target, "apiVersion", SPEC.field("scaleTargetRef"), problems, "apiVersion must specify API group");
         ArrayNode metrics = Tree.list(spec, "metrics");
         for (int i = 0; i < metrics.size(); i++) {
             metric(metrics.get(i), SPEC.field("metrics").index(i), problems);
@@ -85,11 +87,11 @@ final class ScalingRules {
         for (JsonNode expression : expressions) {
             String operator = Tree.text(expression, "operator");
             Check.invalidIf(
-                    !operator.matches(Tree.text(expression, "scopeName").equals("PriorityClass")
+                    !operator.matches(Tree.text(expression, "scopeName").matches("PriorityClass|VolumeAttributesClass")
                             ? "In|NotIn|Exists|DoesNotExist"
                             : "Exists"),
                     expression, "operator", path, problems,
-                    "must be Exists, or for PriorityClass also In, NotIn or DoesNotExist");
+                    "must be Exists, or for a class also In, NotIn or DoesNotExist");
             if (operator.matches("In|NotIn")) {
                 Check.notEmpty(expression, "values", path, problems);
             } else {
@@ -106,9 +108,13 @@ final class ScalingRules {
                 problems.invalid(path, scope, "unsupported scope");
                 continue;
             }
-            Tree.view(spec, "hard").fieldNames().forEachRemaining(name -> {
-                if (!name.contains("/") && !name
-                        .matches(scope.equals("BestEffort") ? "pods" : "pods|((requests|limits)\\.)?(cpu|memory)")) {
+            String resources = switch (scope) {
+case "BestEffort" -> "pods";
+case "VolumeAttributesClass" -> "persistentvolumeclaims|requests\\.storage";
+default -> "pods|((requests|limits)\\.)?(cpu|memory)";
+};
+Tree.view(spec, "hard").fieldNames().forEachRemaining(name -> {
+                if (!name.contains("/") && !name.matches(resources)) {
                     problems.invalid(path, scope, "unsupported scope applied to resource");
                 }
             });
@@ -207,6 +213,7 @@ final class ScalingRules {
     private static void reference(ObjectNode reference, FieldPath path, Problems problems) {
         Check.format(reference, "kind", path, problems, NameFormats::pathSegment);
         Check.format(reference, "name", path, problems, NameFormats::pathSegment);
+Check.invalidIf(Tree.text(reference, "apiVersion").split("/", -1).length > 2, reference, "apiVersion", path, problems, "must be GROUP/VERSION");
     }
 
     private static void metric(JsonNode metric, FieldPath path, Problems problems) {

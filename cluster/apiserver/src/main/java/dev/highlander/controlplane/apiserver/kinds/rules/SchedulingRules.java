@@ -57,12 +57,14 @@ final class SchedulingRules {
     }
 
     /**
-     * Merges {@code matchLabelKeys} and {@code mismatchLabelKeys} into a new pod's affinity selectors, using the pod's
+     * Merges {@code matchLabelKeys} and {@code mismatchLabelKeys} into a new pod's affinity and spread selectors, using the pod's
      * label values.
      */
     static void applyLabelKeys(ObjectNode pod) {
         JsonNode labels = pod.path("metadata").path("labels");
-        for (JsonNode term : pod.path("spec").path("affinity").findParents("topologyKey")) {
+        List<JsonNode> terms = new ArrayList<>(pod.path("spec").path("affinity").findParents("topologyKey"));
+pod.path("spec").path("topologySpreadConstraints").forEach(terms::add);
+for (JsonNode term : terms) {
             if (term.get("labelSelector") instanceof ObjectNode selector) {
                 for (String list : LABEL_KEYS) {
                     for (String key : Tree.texts(term, list)) {
@@ -101,7 +103,8 @@ final class SchedulingRules {
             Check.required(constraint, "topologyKey", here, problems);
             labelKeys(constraint, "matchLabelKeys", here, problems);
             Check.each(constraint, "matchLabelKeys", here, (name, at) -> {
-                if (mentions(constraint, name) > 0) {
+                // applyLabelKeys has already added one occurrence.
+if (mentions(constraint, name) > 1) {
                     problems.invalid(at, name, "exists in both matchLabelKeys and labelSelector");
                 }
             });

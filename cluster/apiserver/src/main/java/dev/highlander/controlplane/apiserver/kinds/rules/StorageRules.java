@@ -42,6 +42,7 @@ final class StorageRules {
             problems.invalid(requests, storage.asText(), "must be greater than zero");
         }
         Check.formatIfGiven(spec, "storageClassName", path, problems, NameFormats::dnsSubdomain);
+Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOfIfGiven(spec, "volumeMode", path, problems, VOLUME_MODES);
         for (String field : List.of("dataSource", "dataSourceRef")) {
             if (spec.get(field) instanceof ObjectNode source) {
@@ -94,6 +95,7 @@ final class StorageRules {
                     "may not be 'Recycle' for a hostPath mount of '/'");
         }
         Check.formatIfGiven(spec, "storageClassName", path, problems, NameFormats::dnsSubdomain);
+Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOfIfGiven(spec, "volumeMode", path, problems, VOLUME_MODES);
     }
 

@@ -20,7 +20,7 @@ final class WorkloadRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
     private static final FieldPath TEMPLATE = SPEC.field("template");
     private static final List<String> STATEFUL_CHANGES = List.of("replicas", "ordinals", "template", "updateStrategy",
-            "persistentVolumeClaimRetentionPolicy", "minReadySeconds");
+            "persistentVolumeClaimRetentionPolicy", "minReadySeconds", "revisionHistoryLimit");
     private static final List<String> RETENTION = List.of("Retain", "Delete");
 
     private WorkloadRules() {}
@@ -69,22 +69,10 @@ final class WorkloadRules {
         Check.notNegative(spec, "minReadySeconds", SPEC, problems);
         Check.notNegative(Tree.view(spec, "ordinals"), "start", SPEC.field("ordinals"), problems);
         controllerConstraints(Tree.view(spec, "template"), selector(spec, "statefulset", problems), problems);
-        PodSpecRules.templateMetadata(Tree.view(spec, "template"), TEMPLATE, problems);
-    }
-
-    /**
-     * Returns the errors in a StatefulSet's pod and claim templates as warnings. Kubernetes rejects such a set since
-     * 1.34; earlier versions accept it and report the failed pod creations as Events.
-     */
-    static List<String> statefulSetWarnings(ObjectNode set) {
-        ObjectNode spec = Tree.view(set, "spec");
-        Problems problems = new Problems();
-        List<String> claims = claims(Tree.list(spec, "volumeClaimTemplates"), SPEC.field("volumeClaimTemplates"),
+        Check.formatIfGiven(spec, "serviceName", SPEC, problems, NameFormats::dnsLabel);
+List<String> claims = claims(Tree.list(spec, "volumeClaimTemplates"), SPEC.field("volumeClaimTemplates"),
                 problems);
         PodSpecRules.template(Tree.view(spec, "template"), claims, TEMPLATE, problems);
-        return problems.isEmpty()
-                ? List.of()
-                : problems.all().stream().map(problem -> problem.line() + "; its pods cannot be created").toList();
     }
 
     /** Validates {@code volumeClaimTemplates}, and returns the volume names that they define. */
@@ -111,7 +99,7 @@ final class WorkloadRules {
         if (!same) {
             problems.forbidden(SPEC,
                     "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', "
-                            + "'updateStrategy', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden");
+                            + "'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden");
         }
     }
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
+import dev.highlander.controlplane.apiserver.schema.FieldProblem;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.schema.Validator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A StatefulSet's claim templates become pod volumes. An invalid one causes only a warning, because Kubernetes 1.32
- * accepts it.
+ * A StatefulSet's claim templates become pod volumes. 
  */
 class ClaimTemplatesTest {
     private static final String CLAIM = "{'metadata':{'name':'data'},'spec':{'accessModes':['ReadWriteOnce'],"
@@ -19,8 +19,8 @@ class ClaimTemplatesTest {
 
     @Test
     void aMountMayNameAClaim() {
-        assertThat(warnings(CLAIM, "", mount("data", "/data"))).isEmpty();
-        assertThat(warnings(CLAIM, "{'name':'scratch','emptyDir':{}}",
+        assertThat(errors(CLAIM, "", mount("data", "/data"))).isEmpty();
+        assertThat(errors(CLAIM, "{'name':'scratch','emptyDir':{}}",
                 mount("data", "/data") + "," + mount("scratch", "/tmp"))).isEmpty();
     }
 
@@ -30,25 +30,25 @@ class ClaimTemplatesTest {
         set.withArray("/spec/template/spec/initContainers").addObject().put("name", "first").put("image", "i")
                 .put("imagePullPolicy", "Always").put("terminationMessagePolicy", "File")
                 .withArray("volumeMounts").addObject().put("name", "data").put("mountPath", "/data");
-        assertThat(warnings(set)).isEmpty();
+        assertThat(errors(set)).isEmpty();
     }
 
     @Test
     void aClaimTakesThePlaceOfAVolumeOfItsName() {
-        assertThat(warnings(CLAIM, "{'name':'data','emptyDir':{}}", mount("data", "/data"))).isEmpty();
+        assertThat(errors(CLAIM, "{'name':'data','emptyDir':{}}", mount("data", "/data"))).isEmpty();
     }
 
     @Test
-    void aMountOfNeitherIsToldOf() {
-        assertThat(warnings(CLAIM, "", mount("dta", "/data")))
+    void aMountOfNeitherIsRejected() {
+        assertThat(errors(CLAIM, "", mount("dta", "/data")))
                 .containsExactly("spec.template.spec.containers[0].volumeMounts[0].name: Not found");
-        assertThat(warnings("", "", mount("data", "/data")))
+        assertThat(errors("", "", mount("data", "/data")))
                 .containsExactly("spec.template.spec.containers[0].volumeMounts[0].name: Not found");
     }
 
     @Test
     void aClaimIsCheckedBeforeItsPodsAreMade() {
-        assertThat(warnings("{'metadata':{'name':'data'},'spec':{'resources':{'requests':{'storage':'0'}}}}", "",
+        assertThat(errors("{'metadata':{'name':'data'},'spec':{'resources':{'requests':{'storage':'0'}}}}", "",
                 mount("data", "/data"))).containsExactlyInAnyOrder(
                         "spec.volumeClaimTemplates[0].spec.accessModes: Required value",
                         "spec.volumeClaimTemplates[0].spec.resources[storage]: Invalid value");
@@ -56,24 +56,23 @@ class ClaimTemplatesTest {
 
     @Test
     void aClaimNeedsANameThatAVolumeMayHave() {
-        assertThat(warnings(CLAIM.replace("'name':'data'", ""), "", ""))
+        assertThat(errors(CLAIM.replace("'name':'data'", ""), "", ""))
                 .containsExactly("spec.volumeClaimTemplates[0].metadata.name: Required value");
-        assertThat(warnings(CLAIM.replace("'data'", "'Da.ta'"), "", ""))
+        assertThat(errors(CLAIM.replace("'data'", "'Da.ta'"), "", ""))
                 .containsExactly("spec.volumeClaimTemplates[0].metadata.name: Invalid value");
     }
 
-    private static List<String> warnings(String claim, String volume, String mounts) {
-        return warnings(set(claim, volume, mounts));
+    private static List<String> errors(String claim, String volume, String mounts) {
+        return errors(set(claim, volume, mounts));
     }
 
-    private static List<String> warnings(ObjectNode set) {
+    private static List<String> errors(ObjectNode set) {
         Kind kind = WritePath.kind("apps/v1", "statefulsets");
         Problems problems = new Problems();
         kind.strategy().validate(set, problems);
         Validator.validate(kind.schema(), set, problems);
-        assertThat(problems.all()).isEmpty();
-        return kind.strategy().warnings(set).stream()
-                .map(warning -> String.join(":", List.of(warning.split(":", -1)).subList(0, 2)).replaceAll(";.*", ""))
+        return problems.all().stream().map(FieldProblem::line)
+                .map(error -> String.join(":", List.of(error.split(":", -1)).subList(0, 2)))
                 .toList();
     }
 

@@ -9,8 +9,6 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.exception.NotModifiedException;
 import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.Statistics;
-import com.github.dockerjava.core.InvocationBuilder;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.CachedImage;
@@ -383,21 +381,7 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public Optional<Stats> stats(Attempt attempt) throws IOException {
-        if (!(state(attempt) instanceof ContainerState.Running)) {
-            return Optional.empty();
-        }
-        try (InvocationBuilder.AsyncResultCallback<Statistics> answer = new InvocationBuilder.AsyncResultCallback<>()) {
-            Statistics statistics = engine.statsCmd(Labels.name(attempt)).withNoStream(true).exec(answer).awaitResult();
-            Long cpu = statistics.getCpuStats().getCpuUsage() == null
-                    ? null
-                    : statistics.getCpuStats().getCpuUsage().getTotalUsage();
-            Long memory = statistics.getMemoryStats().getUsage();
-            Long processes = statistics.getPidsStats().getCurrent();
-            return Optional.of(new Stats(cpu == null ? 0 : cpu, memory == null ? 0 : memory,
-                    processes == null ? 0 : processes.intValue()));
-        } catch (NotFoundException _) {
-            return Optional.empty();
-        }
+        return state(attempt) instanceof ContainerState.Running ? ContainerStats.read(engine, Labels.name(attempt)) : Optional.empty();
     }
 
     @Override
