@@ -243,7 +243,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                UnsupportedFeatures.of(pod, runtime), interrupted(containers), clock.instant(), beforeReboot);
+                UnsupportedFeatures.of(pod, runtime, work), interrupted(containers), clock.instant(), beforeReboot);
     }
 
     /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.Lack;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,10 +14,22 @@ import java.util.Map;
 final class UnsupportedFeatures {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+/** The cached result for a spec. */
+record Described(PodSpec spec, String message) {}
+
 private UnsupportedFeatures() {}
 
     /** Describes the unsupported features for the user; empty if there are none. */
-    static String of(Pod pod, ContainerRuntime runtime) {
+    static String of(Pod pod, ContainerRuntime runtime, PodState work) {
+Described known = work.unsupported;
+if (known == null || !known.spec.equals(pod.getSpec())) {
+known = new Described(pod.getSpec(), describe(pod, runtime));
+work.unsupported = known;
+}
+return known.message;
+}
+
+private static String describe(Pod pod, ContainerRuntime runtime) {
 List<String> messages = new ArrayList<>(runtime.lacks().stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning).toList());
 List<String> fields = UnsupportedFields.in(JSON.valueToTree(pod.getSpec()), runtime.runsImages() || runtime.virtual());
 if (!fields.isEmpty()) {

@@ -11,7 +11,7 @@ final class UnsupportedFields {
     /** The fields that no runtime implements, by the name of the field that holds them. All kinds of containers count as "containers". */
     private static final Map<String, Set<String>> EVERYWHERE = Map.of(
             "spec", Set.of("hostUsers", "hostnameOverride", "os", "resourceClaims", "runtimeClassName"),
-            "containers", Set.of("restartPolicyRules", "volumeDevices"),
+            "containers", Set.of("restartPolicy", "restartPolicyRules", "volumeDevices"),
             "resizePolicy", Set.of("restartPolicy"),
             "resources", Set.of("claims"),
             "lifecycle", Set.of("stopSignal"),
@@ -43,7 +43,8 @@ final class UnsupportedFields {
             visit(name, value.get(i), path + "[" + i + "]");
         }
         value.forEachEntry((field, inner) -> {
-            if (!isUnsupported(name.endsWith("Containers") ? "containers" : name, field)) {
+            boolean sidecar = name.equals("initContainers") && field.equals("restartPolicy") && inner.asText().equals("Always");
+if (sidecar || !isUnsupported(name.endsWith("Containers") ? "containers" : name, field)) {
                 visit(field, inner, path + "." + field);
             } else if (!isSatisfied(field, inner)) {
                 paths.add(path + "." + field);

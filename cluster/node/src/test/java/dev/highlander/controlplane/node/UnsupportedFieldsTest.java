@@ -53,7 +53,7 @@ class UnsupportedFieldsTest {
         JsonNode spec = JSON.readTree("""
                 {"hostUsers": true, "os": {"name": "linux"}, "securityContext": {"seccompProfile": {"type": "RuntimeDefault"}},
                  "nodeSelector": {"hostUsers": "no"},
-                 "initContainers": [{"securityContext": {"privileged": true}}, {"lifecycle": {"stopSignal": "SIGQUIT"}}]}""");
+                 "initContainers": [{"securityContext": {"privileged": true}}, {"restartPolicy": "Always", "lifecycle": {"stopSignal": "SIGQUIT"}}]}""");
 
         assertThat(UnsupportedFields.in(spec, true)).containsExactly("spec.initContainers[1].lifecycle.stopSignal");
         assertThat(UnsupportedFields.in(spec, false)).hasSize(2).contains("spec.initContainers[0].securityContext.privileged");

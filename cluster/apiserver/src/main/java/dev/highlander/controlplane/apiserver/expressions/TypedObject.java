@@ -30,15 +30,11 @@ final class TypedObject extends AbstractMap<String, Object> {
         });
     }
 
-    /**
-     * Compares all fields, including those that the schema does not declare. As in Kubernetes, an object with a
-     * declared field that is null equals nothing.
-     */
+    /** Compares all fields, including those that are null or that the schema does not declare. */
     boolean sameAs(TypedObject other) {
         return object.size() == other.object.size() && object.propertyStream().allMatch(field -> {
             String name = field.getKey();
-            boolean present = schema.field(name) != null ? other.object.hasNonNull(name) : other.object.has(name);
-            return present && Operators.equal(value(name), other.value(name));
+            return other.object.has(name) && Operators.equal(value(name), other.value(name));
         });
     }
 

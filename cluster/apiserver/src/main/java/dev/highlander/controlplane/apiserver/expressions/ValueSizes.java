@@ -19,7 +19,7 @@ final class ValueSizes {
             case STRING, QUANTITY -> largestText(schema);
             case ARRAY -> rules.maxItems() >= 0 ? rules.maxItems() : fitting(CONTENT, schema.items(), 1);
             case MAP -> rules.maxProperties() >= 0 ? rules.maxProperties() : fitting(CONTENT, schema.values(), 6);
-            case INT_OR_STRING -> CONTENT;
+            case INT_OR_STRING -> rules.maxLength() >= 0 ? largestText(schema) : CONTENT;
             case OBJECT, INTEGER, NUMBER, BOOLEAN, ANY -> 0;
         };
     }

@@ -43,7 +43,7 @@ final class WritePipeline {
     /** The built-in kinds whose labels a write to the status cannot change. */
     private static final Set<String> KEEP_LABELS = Set.of("deployments.apps", "apiservices.apiregistration.k8s.io",
             "flowschemas.flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
-            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io");
+            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io", "servicecidrs.networking.k8s.io", "resourceclaims.resource.k8s.io");
     private static final FieldSet LABELS_AND_SPEC = FieldSet
             .ofFields(List.of(List.of("metadata", "labels"), List.of("spec")));
 
@@ -274,7 +274,9 @@ if (status) {
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
         // A stored CEL expression may move to another place in its list. The message contains the expression.
 Set<String> storedExpressions = known.stream().filter(problem -> problem.field().matches(".*[eE]xpression")).map(FieldProblem::message).collect(Collectors.toSet());
-List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message())).toList();
+List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message()))
+// Only a creation uses generateName.
+.filter(problem -> !problem.field().equals("metadata.generateName")).toList();
         // Do not ratchet errors that prevented the CEL rules from running.
         return introduced.isEmpty() && kind.custom() && Validator.blocksRules(problems) ? problems.all() : introduced;
     }

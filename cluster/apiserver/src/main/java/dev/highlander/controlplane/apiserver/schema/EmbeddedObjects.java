@@ -17,7 +17,7 @@ final class EmbeddedObjects {
         for (String name : List.of("apiVersion", "kind")) {
             JsonNode value = object.get(name);
             if (value == null) {
-                problems.required(path.field(name), "must not be empty");
+                problems.required(path.field(name), "");
                 continue;
             }
             String fault = fault(name, value);

@@ -44,9 +44,10 @@ class DifferentialTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void bothServersAgree() throws IOException, GeneralSecurityException {
-        Server real = Server.at(System.getProperty("differential.url"),
-                Path.of(System.getProperty("differential.credentials")));
+    void bothServersAgree() throws IOException, GeneralSecurityException, InterruptedException {
+String url = System.getProperty("differential.url");
+Path credentials = Path.of(System.getProperty("differential.credentials"));
+Server real = Server.at(url, credentials);
         try (ServerInMemory server = new ServerInMemory()) {
             List<Sample> samples = Sample.all();
             for (Sample sample : samples) {
@@ -59,6 +60,7 @@ class DifferentialTest {
                 compare(sample, Objects.requireNonNull(sample.kindIn(server.kinds())), real, server::send);
                 Files.writeString(Path.of("target", "differential.txt"), report.toString());
             }
+Files.write(Path.of("target", "apiserver.jsonl"), ProtobufRecording.lines(url, credentials, server.kinds()));
         }
         Files.write(Path.of("target", "verdicts.jsonl"), recorded);
         System.out.println("seed " + seed + ": " + report.summary());

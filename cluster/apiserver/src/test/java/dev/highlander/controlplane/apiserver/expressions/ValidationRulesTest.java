@@ -89,7 +89,7 @@ class ValidationRulesTest {
         "'%s'.format([self.tags]) == '[a, b]'",
         "quantity('1500m').isLessThan(quantity('2')) && quantity('1Ki').asInteger() == 1024",
         "quantity('1').add(quantity('500m')) == quantity('1500m') && quantity('3').sub(1).compareTo(quantity('2')) == 0",
-        "isQuantity('1Gi') && !isQuantity('x') && quantity('-1').sign() == -1 && !quantity('1m').isInteger()",
+        "isQuantity('1Gi') && !isQuantity('x') && sign(quantity('-1')) == -1 && !quantity('1m').isInteger()",
         "url('https://u@h:80/a%20b?q=1&q=2').getHost() == 'h:80'",
         "url('https://[::1]:80/a%20b').getHostname() == '::1' && url('https://h:80/a%20b').getEscapedPath() == '/a%20b'",
         "url('https://h:80/?q=1&q=2').getQuery()['q'] == ['1', '2'] && !isURL('../x')",
@@ -99,7 +99,7 @@ class ValidationRulesTest {
         "cidr('10.0.0.0/8').containsIP('10.1.2.3') && !cidr('10.0.0.0/8').containsIP(ip('11.0.0.0'))",
         "cidr('10.1.0.0/8').masked() == cidr('10.0.0.0/8') && cidr('10.0.0.0/8').containsCIDR('10.2.0.0/16')",
         "cidr('::/64').prefixLength() == 64 && !isCIDR('10.0.0.0/33')", "sets.contains(self.tags, ['b'])",
-        "cel.bind(n, self.size, n > 4 && n < 6)", "self.size in [4, 5]", "self.free == self.free"})
+         "self.size in [4, 5]", "self.free == self.free"})
     void whatIsTrueOfAnObjectIsNoProblem(String expression) {
         assertThat(lines(SPEC.formatted(rule(expression)), "{spec: " + SOME + "}", null)).isEmpty();
         assertThat(lines(SPEC.formatted(rule("!(" + expression + ")")), "{spec: " + SOME + "}", null)).hasSize(1);

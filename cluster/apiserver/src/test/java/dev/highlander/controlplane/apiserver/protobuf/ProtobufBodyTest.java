@@ -58,7 +58,7 @@ class ProtobufBodyTest {
         return read("/protobuf/kubectl.jsonl");
     }
 
-    /** An object of each stored kind, as kube-apiserver 1.32.3 encodes it in both forms. */
+    /** An object of each stored kind, as kube-apiserver 1.34.3 encodes it in both forms. */
     static List<Sent> stored() {
         return read("/protobuf/apiserver.jsonl");
     }

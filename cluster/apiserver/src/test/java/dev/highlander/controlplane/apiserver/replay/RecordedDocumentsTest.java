@@ -29,8 +29,8 @@ class RecordedDocumentsTest {
     private static final Peer ADMIN = new Peer("test", null, new TrustedUser("admin", List.of("system:masters")));
     private static final String KINDS = "/dev/highlander/controlplane/apiserver/kinds/";
     private static final String AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
-    /** The recorded server stores CRDs as {@code v1beta1}. We store the served version. */
-    private static final String KEPT_OTHERWISE = "/resources/0/storageVersionHash: expected \"jfWCUB31mvA=\" but was \"M5uH+AlWATY=\"";
+    /** The hashes of the kinds that the recorded server stores in a beta version: CRDs, VolumeAttributesClass and the device kinds. We store the served version. */
+private static final List<String> KEPT_OTHERWISE = List.of("jfWCUB31mvA=", "Bl3MtjZ/n/s=", "weQRMT6DeYM=", "EJAWH5WrAYg=", "24m0okHrUtk=", "z6Bc9vgk6yE=");
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
     @TestFactory
@@ -76,7 +76,7 @@ class RecordedDocumentsTest {
                     assertThat(exchange.status()).as(answer).isEqualTo(200);
                     List<String> differences = new Placeholders().differences(document.getValue(),
                             part.of(Json.mapper().readTree(answer)));
-                    differences.removeIf(difference -> difference.equals(KEPT_OTHERWISE));
+                    differences.removeIf(difference -> KEPT_OTHERWISE.stream().anyMatch(difference::contains));
                     assertThat(differences).isEmpty();
                 }));
             }

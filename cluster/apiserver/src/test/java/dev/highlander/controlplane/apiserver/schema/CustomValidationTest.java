@@ -33,7 +33,7 @@ class CustomValidationTest {
         "{'type':'string','minLength':3} | 'ab' | should be at least 3 chars long",
         "{'type':'string','pattern':'^a+$'} | 'b' | should match '^a+$'",
         "{'type':'array','items':{'type':'string'},'minItems':1} | [] | Invalid value: 0: x in body should have at least 1 items",
-        "{'type':'array','items':{'type':'integer'},'maxItems':1} | [1,2] | TOO_MANY x: Too many: 2: must have at most 1 items",
+        "{'type':'array','items':{'type':'integer'},'maxItems':1} | [1,2] | TOO_MANY x: Too many: 2: must have at most 1 item",
         "{'type':'object','additionalProperties':{'type':'integer'}} | {'k':'v'} | x.k in body must be of type integer: \"string\"",
         "{'type':'object','additionalProperties':{'type':'integer'},'minProperties':1} | {} | should have at least 1 properties",
         "{'type':'string','enum':['a','b']} | 'c' | Unsupported value: \"c\": supported values: \"a\", \"b\"",

@@ -92,7 +92,7 @@ class DecoderTest {
                         + "'securityContext':{},'args':null}],'volumes':[{'name':'v','emptyDir':{}}]}}",
                 FieldValidation.STRICT).object();
         assertThat(pod)
-                .isEqualTo(object("{'kind':'Pod','apiVersion':'v1','metadata':{'name':'p','creationTimestamp':null},"
+                .isEqualTo(object("{'kind':'Pod','apiVersion':'v1','metadata':{'name':'p'},"
                         + "'spec':{'automountServiceAccountToken':false,'containers':[{'name':'a','env':[{'name':'E'}],'securityContext':{},"
                         + "'resources':{}}],'volumes':[{'name':'v','emptyDir':{}}]},'status':{}}"));
         assertThat(pod.fieldNames()).toIterable().startsWith("kind", "apiVersion", "metadata");

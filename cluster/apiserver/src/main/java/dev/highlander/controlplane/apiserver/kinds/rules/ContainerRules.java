@@ -42,10 +42,7 @@ final class ContainerRules {
             common(container, volumes, here, problems);
             unique(names, Tree.text(container, "name"), here, problems);
             ProbeRules.all(container, here, problems);
-            if (Tree.has(container, "restartPolicy")) {
-                problems.forbidden(here.field("restartPolicy"), "may not be set for non-init containers");
             }
-        }
         hostPorts(containers, 0, containers.size(), path, problems);
     }
 
@@ -61,9 +58,6 @@ final class ContainerRules {
             FieldPath here = path.index(i);
             common(container, volumes, here, problems);
             boolean sidecar = Tree.text(container, "restartPolicy").equals("Always");
-            if (!sidecar && Tree.has(container, "restartPolicy")) {
-                problems.notSupported(here.field("restartPolicy"), container.get("restartPolicy"), List.of("Always"));
-            }
             unique(names, Tree.text(container, "name"), here, problems);
             hostPorts(containers, i, i + 1, path, problems);
             if (sidecar) {

@@ -152,7 +152,7 @@ public final class MetadataRules {
             }
             for (String field : List.of("kind", "name", "uid")) {
                 if (Tree.text(owner, field).isEmpty()) {
-                    problems.invalid(path.field(field), "", field + " must not be empty");
+                    problems.invalid(path.field(field), "", "must not be empty");
                 }
             }
             if (apiVersion.equals("v1") && Tree.text(owner, "kind").equals("Event")) {

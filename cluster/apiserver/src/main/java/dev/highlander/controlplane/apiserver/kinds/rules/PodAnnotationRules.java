@@ -42,7 +42,7 @@ final class PodAnnotationRules {
         });
     }
 
-    /** Gives a new pod's containers their AppArmor profile both as a field and as the annotation that older nodes read. */
+    /** Copies a new pod's AppArmor annotations to the fields of its containers. */
     static void mirrorAppArmor(ObjectNode pod) {
         ObjectNode spec = Tree.view(pod, "spec");
         if (spec.at("/os/name").asText().equals("windows")) {
@@ -54,9 +54,7 @@ final class PodAnnotationRules {
             JsonNode own = container.at("/securityContext/appArmorProfile");
             String field = annotation(own.isObject() ? own : ofPod);
             String given = Tree.text(annotations(pod), key);
-            if (!annotations(pod).has(key) && !field.isEmpty()) {
-                pod.withObject("/metadata/annotations").put(key, field);
-            } else if (!own.isObject() && !given.equals(field)
+            if (!own.isObject() && !given.equals(field)
                     && given.matches("runtime/default|unconfined|localhost/\\S+")) {
                 ObjectNode profile = container.withObject("/securityContext/appArmorProfile");
                 if (given.startsWith(LOCALHOST)) {

@@ -108,7 +108,9 @@ Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosC
         ObjectNode status = Tree.view(updated, "status");
         String restart = Tree.text(Tree.view(old, "spec"), "restartPolicy");
         Check.formatIfGiven(status, "nominatedNodeName", STATUS, problems, NameFormats::dnsSubdomain);
-        StatusRules.pod(status, Tree.view(old, "status"), problems);
+        List<JsonNode> claims = updated.path("spec").path("resourceClaims").findValues("name");
+Check.each(status, "resourceClaimStatuses", STATUS, (claim, path) -> Check.invalidIf(!claims.contains(claim.path("name")), claim, "name", path, problems, "must match the name of an entry in `spec.resourceClaims`"));
+StatusRules.pod(status, Tree.view(old, "status"), problems);
         if (restart.equals("Always")) {
             return;
         }

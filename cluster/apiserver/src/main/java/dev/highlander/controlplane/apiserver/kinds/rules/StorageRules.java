@@ -86,7 +86,10 @@ Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameForma
             problems.required(path.field("nodeAffinity").field("required"), "must specify required node constraints");
         }
         source(spec, path, problems);
-        if (spec.has("local") && !spec.has("nodeAffinity")) {
+        if (spec.has("volumeAttributesClassName") && !spec.has("csi")) {
+problems.required(path.field("csi"), "has to be specified when using volumeAttributesClassName");
+}
+if (spec.has("local") && !spec.has("nodeAffinity")) {
             problems.required(path.field("nodeAffinity"), "Local volume requires node affinity");
         }
         if (spec.at("/hostPath/path").asText().matches("/+")

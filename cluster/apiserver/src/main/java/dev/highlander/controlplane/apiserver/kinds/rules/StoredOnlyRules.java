@@ -7,8 +7,9 @@ import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** Validates the kinds that the cluster stores but does not act on. Of the device kinds, only names and requests are checked. */
+/** Validates the kinds that the cluster stores but does not act on. Of the device kinds, only the outline is checked. */
 final class StoredOnlyRules {
     private static final FieldPath SPEC = FieldPath.of("spec");
 
@@ -49,7 +50,20 @@ final class StoredOnlyRules {
         Check.invalidIf(object.path("parameters").has(""), object, "parameters", FieldPath.ROOT, problems, "a key must not be empty");
     }
 
-    static void resourceClaim(ObjectNode claim, Problems problems) {
+    static void deviceClass(ObjectNode deviceClass, Problems problems) {
+selectorsAndConfig(deviceClass.path("spec"), SPEC, problems);
+}
+
+private static void selectorsAndConfig(JsonNode owner, FieldPath path, Problems problems) {
+Check.each(owner, "selectors", path, (selector, at) -> Check.required(selector.path("cel"), "expression", at.field("cel"), problems));
+Check.each(owner, "config", path, (config, at) -> {
+ObjectNode opaque = Tree.view(config, "opaque");
+DiskRules.driverName(opaque, "driver", at.field("opaque"), problems);
+Check.invalidIf(!opaque.path("parameters").isObject(), opaque, "parameters", at.field("opaque"), problems, "must be a JSON object");
+});
+}
+
+static void resourceClaim(ObjectNode claim, Problems problems) {
         deviceRequests(claim.at("/spec/devices"), SPEC.field("devices"), problems);
     }
 
@@ -59,6 +73,7 @@ final class StoredOnlyRules {
 
     private static void deviceRequests(JsonNode devices, FieldPath path, Problems problems) {
         Check.uniqueNames(devices, "requests", path, problems);
+selectorsAndConfig(devices, path, problems);
         Check.each(devices, "requests", path, (request, at) -> {
             if (request.has("exactly") == request.has("firstAvailable")) {
                 problems.required(at, "exactly one of `exactly` or `firstAvailable` is required");
@@ -72,7 +87,8 @@ final class StoredOnlyRules {
     }
 
     private static void deviceRequest(JsonNode request, FieldPath path, Problems problems) {
-        Check.format(request, "deviceClassName", path, problems, NameFormats::dnsSubdomain);
+        selectorsAndConfig(request, path, problems);
+Check.format(request, "deviceClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOf(request, "allocationMode", path, problems, List.of("All", "ExactCount"));
         Check.atLeast(request, "count", 1, path, problems, "must be greater than zero");
         Check.invalidIf(request.has("count") && Tree.text(request, "allocationMode").equals("All"), request, "count", path, problems, "must not be specified when allocationMode is 'All'");
@@ -81,12 +97,25 @@ final class StoredOnlyRules {
     static void resourceSlice(ObjectNode slice, Problems problems) {
         ObjectNode spec = Tree.view(slice, "spec");
         DiskRules.driverName(spec, "driver", SPEC, problems);
-        Check.required(spec.path("pool"), "name", SPEC.field("pool"), problems);
+        Check.format(spec.path("pool"), "name", SPEC.field("pool"), problems, name -> NameFormats.dnsSubdomain(name.replace('/', '.')));
+Check.notNegative(spec.path("pool"), "generation", SPEC.field("pool"), problems);
+Check.atLeast(spec.path("pool"), "resourceSliceCount", 1, SPEC.field("pool"), problems, "must be greater than zero");
+if (Stream.of("nodeName", "nodeSelector", "allNodes").filter(spec::has).count() != 1) {
+problems.required(SPEC, "exactly one of `nodeName`, `nodeSelector` or `allNodes` is required");
+}
         Check.formatIfPresent(spec, "nodeName", SPEC, problems, NameFormats::dnsSubdomain);
         Check.uniqueNames(spec, "devices", SPEC, problems);
     }
 
-    static RuleSet.Changes immutable(String... fields) {
+    static void resourceSliceChange(ObjectNode updated, ObjectNode old, Problems problems) {
+ObjectNode now = Tree.view(updated, "spec");
+ObjectNode before = Tree.view(old, "spec");
+Check.unchanged(now, before, "driver", SPEC, problems);
+Check.unchanged(now, before, "nodeName", SPEC, problems);
+Check.unchanged(Tree.view(now, "pool"), Tree.view(before, "pool"), "name", SPEC.field("pool"), problems);
+}
+
+static RuleSet.Changes immutable(String... fields) {
         return (updated, old, problems) -> List.of(fields).forEach(field -> Check.unchanged(updated, old, field, FieldPath.ROOT, problems));
     }
 }

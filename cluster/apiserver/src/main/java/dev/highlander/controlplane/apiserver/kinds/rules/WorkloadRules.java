@@ -72,7 +72,9 @@ final class WorkloadRules {
         Check.formatIfGiven(spec, "serviceName", SPEC, problems, NameFormats::dnsLabel);
 List<String> claims = claims(Tree.list(spec, "volumeClaimTemplates"), SPEC.field("volumeClaimTemplates"),
                 problems);
-        PodSpecRules.template(Tree.view(spec, "template"), claims, TEMPLATE, problems);
+        ObjectNode template = Tree.view(spec, "template").deepCopy();
+Tree.make(template, "spec").remove(List.of("hostname", "subdomain")); // the controller overwrites these
+PodSpecRules.template(template, claims, TEMPLATE, problems);
     }
 
     /** Validates {@code volumeClaimTemplates}, and returns the volume names that they define. */

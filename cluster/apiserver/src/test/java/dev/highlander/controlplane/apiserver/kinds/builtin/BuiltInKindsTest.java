@@ -51,7 +51,7 @@ class BuiltInKindsTest {
                 eviction.responseGroupVersion()).isEqualTo(GroupVersion.parse("policy/v1")));
         assertThat(pod.selectableFields()).contains("spec.nodeName", "status.phase");
         assertThat(pod.storage().collection()).isEqualTo("pods");
-        assertThat(pod.strategy().hasGeneration()).isFalse();
+        assertThat(pod.strategy().hasGeneration()).isTrue();
         assertThat(pod.schema().name()).isEqualTo("io.k8s.api.core.v1.Pod");
     }
 
