@@ -85,7 +85,7 @@ public final class ApiServer implements AutoCloseable {
                 definitions::settle);
         Bootstrap.run(Bootstrap.ALWAYS, registry, own);
         Bootstrap.run(Bootstrap.ROLES, registry, own);
-Bootstrap.serviceCidr(options.services().cidr(), registry.snapshot(), own);
+        Bootstrap.serviceCidr(options.services().cidr(), registry.snapshot(), own);
         if (options.nodes().tellsUsage()) {
             registry.put(UsageKinds.GROUP, UsageKinds.all(schemas));
             Bootstrap.run(Bootstrap.WITH_METRICS, registry, own);

@@ -42,7 +42,7 @@ final class Bootstrap {
     static final String WITH_METRICS = "bootstrap-metrics.json";
 
     private static final String SERVICE_CIDRS = "servicecidrs";
-private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
+    private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
             Map.of());
 
     private Bootstrap() {}
@@ -79,14 +79,15 @@ private static final User SELF = new User("system:apiserver", "", List.of(User.M
     }
 
     /** Publishes the range of cluster IPs as the default ServiceCIDR. */
-static void serviceCidr(String cidr, Registry.Snapshot registry, ObjectVerbs verbs) {
-ObjectNode object = Json.object();
-object.putObject("metadata").put("name", "kubernetes");
-object.putObject("spec").putArray("cidrs").add(cidr);
-ensure(registry, verbs, Objects.requireNonNull(registry.find("networking.k8s.io", "v1", SERVICE_CIDRS)), object);
-}
+    static void serviceCidr(String cidr, Registry.Snapshot registry, ObjectVerbs verbs) {
+        ObjectNode object = Json.object();
+        object.putObject("metadata").put("name", "kubernetes");
+        object.putObject("spec").putArray("cidrs").add(cidr);
+        ensure(registry, verbs, Objects.requireNonNull(registry.find("networking.k8s.io", "v1", SERVICE_CIDRS)),
+                object);
+    }
 
-private static JsonNode rows(String name) {
+    private static JsonNode rows(String name) {
         try (InputStream file = Bootstrap.class.getResourceAsStream(name)) {
             return Json.mapper().readTree(Objects.requireNonNull(file, name));
         } catch (IOException e) {
@@ -105,11 +106,12 @@ private static JsonNode rows(String name) {
                 verbs.create(request, object);
             } else if (kind.group().equals(RbacIndex.GROUP)) {
                 DefaultRoles.reconcile(verbs, request, stored, object);
-            } else if (kind.plural().equals(SERVICE_CIDRS) && !stored.at("/spec/cidrs/0").equals(object.at("/spec/cidrs/0"))) {
-// The server has been given another range, and the field is immutable.
-verbs.delete(request, DeleteOptions.read(Query.parse(""), null));
-verbs.create(request, object);
-}
+            } else if (kind.plural().equals(SERVICE_CIDRS)
+                    && !stored.at("/spec/cidrs/0").equals(object.at("/spec/cidrs/0"))) {
+                // The server has been given another range, and the field is immutable.
+                verbs.delete(request, DeleteOptions.read(Query.parse(""), null));
+                verbs.create(request, object);
+            }
         } catch (StatusException e) {
             // Another server that starts on the same store may have been faster.
             if (e.status().code() != 409 && e.status().code() != 404) {

@@ -236,7 +236,8 @@ final class ClusterProcesses implements AutoCloseable {
                 Try, in another terminal in this directory:
                 %s
                 Ctrl-C stops everything. What happens:
-                """.formatted(Version.text(), ChildProcesses.aligned(table), server, KubernetesVersion.RELEASE, home.resolve("kubeconfig"), home,
+                """.formatted(Version.text(), ChildProcesses.aligned(table), server, KubernetesVersion.RELEASE,
+                home.resolve("kubeconfig"), home,
                 String.join("\n", commands).indent(2)));
     }
 

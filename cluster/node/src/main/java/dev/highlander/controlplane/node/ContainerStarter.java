@@ -93,12 +93,12 @@ final class ContainerStarter {
             work.limits.put(container.getName(), launch.limits());
             reports.tell(pod, container, "Created", "Created container: " + container.getName());
             Optional<String> error = runtime.runsImages() ? startError(start.attempt()) : Optional.empty();
-if (error.isPresent()) {
-work.postStart.remove(start.attempt());
-reports.warn(pod, container, "Failed", "Error: " + error.get());
-return;
-}
-reports.tell(pod, container, "Started", "Started container " + container.getName());
+            if (error.isPresent()) {
+                work.postStart.remove(start.attempt());
+                reports.warn(pod, container, "Failed", "Error: " + error.get());
+                return;
+            }
+            reports.tell(pod, container, "Started", "Started container " + container.getName());
             if (hook != null && hooked) {
                 Thread.ofVirtual().name("node-poststart-" + start.attempt())
                         .start(() -> runHook(pod, container, hook, start.attempt(), work));
@@ -115,15 +115,17 @@ reports.tell(pod, container, "Started", "Started container " + container.getName
     }
 
     /** Docker reports a failed start as a container that has exited. */
-private Optional<String> startError(Attempt attempt) throws IOException {
-ContainerHistory history = runtime.observe(attempt.pod()).map(pod -> pod.containers().get(attempt.container())).orElse(null);
-if (history != null && history.current() instanceof ContainerState.Exited exited && exited.reason().equals("StartError")) {
-return Optional.of(exited.message());
-}
-return Optional.empty();
-}
+    private Optional<String> startError(Attempt attempt) throws IOException {
+        ContainerHistory history = runtime.observe(attempt.pod()).map(pod -> pod.containers().get(attempt.container()))
+                .orElse(null);
+        if (history != null && history.current() instanceof ContainerState.Exited exited
+                && exited.reason().equals("StartError")) {
+            return Optional.of(exited.message());
+        }
+        return Optional.empty();
+    }
 
-/**
+    /**
      * Sets up the network and pulls the image; returns whether both are ready. They come first, because the environment
      * may contain the pod IP and the command may come from the image.
      */
@@ -167,7 +169,7 @@ return Optional.empty();
             throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
         Container container = start.container();
         PodLimits.mark(pod, start.attempt(), runtime);
-var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
+        var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         if (HostProgram.of(pod.getSpec(), container).filter(host -> host.mode().isPlainProcess()).isPresent()) {
             Environment own = Environment.of(container, volumes.fields(pod), references);
             return Launches.launch(pod, start, own, Volumes.mounts(pod, container, made, own),

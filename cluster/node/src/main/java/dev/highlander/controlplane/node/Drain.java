@@ -97,7 +97,8 @@ final class Drain {
             if (!(entry.getValue().current() instanceof ContainerState.Exited)) {
                 Container container = pod.stream().flatMap(known -> ClientReferences.containers(known).stream())
                         .filter(known -> known.getName().equals(entry.getKey())).findFirst().orElse(null);
-                boolean sidecar = container != null && "Always".equals(container.getRestartPolicy()) && pod.orElseThrow().getSpec().getInitContainers().contains(container);
+                boolean sidecar = container != null && "Always".equals(container.getRestartPolicy())
+                        && pod.orElseThrow().getSpec().getInitContainers().contains(container);
                 all.add(new Target(entry.getValue().current().attempt(),
                         observed.record().namespace() + "/" + observed.record().name(), container, sidecar,
                         pod.filter(ShutdownGrace::isCritical).isPresent(), observed.record().grace()));

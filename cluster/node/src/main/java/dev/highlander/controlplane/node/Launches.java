@@ -184,17 +184,18 @@ final class Launches {
     }
 
     /** Returns a container's memory and CPU limits and its CPU request. A limit that it lacks is that of its pod. */
-static Limits limits(Container container, Map<String, Quantity> podLimits) {
-ResourceRequirements resources = Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
-Map<String, Quantity> limits = new HashMap<>(podLimits);
-if (resources.getLimits() != null) {
-resources.getLimits().forEach((name, limit) -> {
-if (limit.getNumericalAmount().signum() > 0) {
-limits.put(name, limit);
-}
-});
-}
-Map<String, Quantity> requests = resources.getRequests() == null ? Map.of() : resources.getRequests();
+    static Limits limits(Container container, Map<String, Quantity> podLimits) {
+        ResourceRequirements resources = Objects.requireNonNullElseGet(container.getResources(),
+                ResourceRequirements::new);
+        Map<String, Quantity> limits = new HashMap<>(podLimits);
+        if (resources.getLimits() != null) {
+            resources.getLimits().forEach((name, limit) -> {
+                if (limit.getNumericalAmount().signum() > 0) {
+                    limits.put(name, limit);
+                }
+            });
+        }
+        Map<String, Quantity> requests = resources.getRequests() == null ? Map.of() : resources.getRequests();
         return new Limits(amount(limits.get("memory"), BigDecimal.ONE),
                 amount(limits.get("cpu"), BigDecimal.valueOf(1000)),
                 amount(requests.get("cpu"), BigDecimal.valueOf(1000)));

@@ -13,10 +13,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** Reads the resource usage of a node's running containers and of the whole machine. */
 public final class NodeUsage {
@@ -26,7 +29,8 @@ public final class NodeUsage {
     private static final List<Integer> IDLE = List.of(4, 5);
     /** Later columns are guest time, which the earlier ones already include. */
     private static final int COUNTED = 8;
-private static final int CONCURRENT_SAMPLES = 64;
+    private static final int CONCURRENT_SAMPLES = 64;
+private static final int TIMEOUT_SECONDS = 30;
 
     private final ContainerRuntime runtime;
     private final InstantSource clock;
@@ -50,38 +54,42 @@ private static final int CONCURRENT_SAMPLES = 64;
     /** All running containers, then the node. */
     public List<Used> read() throws IOException {
         List<Used> all = containers();
-long cpu = all.stream().mapToLong(used -> used.stats().cpuNanos()).sum();
-long memory = all.stream().mapToLong(used -> used.stats().memoryBytes()).sum();
-// Simulated nodes share the machine, so they report only their containers' sum.
+        long cpu = all.stream().mapToLong(used -> used.stats().cpuNanos()).sum();
+        long memory = all.stream().mapToLong(used -> used.stats().memoryBytes()).sum();
+        // Simulated nodes share the machine, so they report only their containers' sum.
         all.add(new Used("", "", "", clock.instant(), runtime.virtual() ? new Stats(cpu, memory, 0) : machine()));
         return all;
     }
 
     /** Samples the containers concurrently, because Docker may take a second for each. */
-private List<Used> containers() throws IOException {
-try (ExecutorService samplers = Executors.newFixedThreadPool(CONCURRENT_SAMPLES, Thread.ofVirtual().name("node-usage").factory())) {
-List<Future<Optional<Used>>> samples = new ArrayList<>();
-for (ObservedPod pod : runtime.list()) {
-pod.containers().forEach((name, history) -> {
-if (history.current() instanceof ContainerState.Running running) {
-samples.add(samplers.submit(() -> runtime.stats(running.attempt()).map(stats -> new Used(pod.record().namespace(), pod.record().name(), name, clock.instant(), stats))));
-}
-});
-}
-List<Used> all = new ArrayList<>();
-for (Future<Optional<Used>> sample : samples) {
-sample.get().ifPresent(all::add);
-}
-return all;
+    private List<Used> containers() throws IOException {
+        try (ExecutorService samplers = Executors.newFixedThreadPool(CONCURRENT_SAMPLES,
+                Thread.ofVirtual().name("node-usage").factory())) {
+            List<Callable<Optional<Used>>> samples = new ArrayList<>();
+            for (ObservedPod pod : runtime.list()) {
+                pod.containers().forEach((name, history) -> {
+                    if (history.current() instanceof ContainerState.Running running) {
+                        samples.add(() -> runtime.stats(running.attempt()).map(stats -> new Used(pod.record().namespace(),
+                                        pod.record().name(), name, clock.instant(), stats)));
+                    }
+                });
+            }
+            List<Used> all = new ArrayList<>();
+            for (Future<Optional<Used>> sample : samplers.invokeAll(samples, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                sample.get().ifPresent(all::add);
+            }
+            return all;
+        } catch (CancellationException e) {
+throw new IOException("the containers' usage was not read within " + TIMEOUT_SECONDS + " s", e);
 } catch (ExecutionException e) {
-throw new IOException("cannot read a container's usage: " + e.getCause(), e);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new IOException("interrupted while reading the containers' usage", e);
-}
-}
+            throw new IOException("cannot read a container's usage: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while reading the containers' usage", e);
+        }
+    }
 
-private static Stats machine() throws IOException {
+    private static Stats machine() throws IOException {
         List<String> lines = Files.readAllLines(Path.of("/proc/stat"), StandardCharsets.US_ASCII);
         return new Stats(busyTicks(lines.getFirst()) * NANOS_OF_TICK,
                 MachineFacts.memory("MemTotal") - MachineFacts.memory("MemAvailable"), 0);

@@ -29,7 +29,7 @@ final class PodState {
     /** Attempts whose postStart hook is running (empty) or has failed (the error). Any thread. */
     final Map<Attempt, Optional<String>> postStart = new ConcurrentHashMap<>();
     volatile UnsupportedFeatures.@Nullable Described unsupported;
-/** The limits last passed to the runtime, by container name. */
+    /** The limits last passed to the runtime, by container name. */
     final Map<String, Limits> limits = new HashMap<>();
     /** The termination messages that were read, so that a log is read once. */
     final Map<Attempt, String> terminationMessages = new HashMap<>();

@@ -66,10 +66,10 @@ final class RunningContainers {
     /** Applies changed resource limits to a running container (in-place resize). */
     void limit(Pod pod, Container container, ContainerState.Running running, PodState work) {
         if (runtime.virtual()) {
-return;
-}
-Limits wanted = Launches.limits(container, PodLimits.ofRunning(pod, running.attempt(), runtime));
-if ( wanted.equals(work.limits.get(container.getName()))) {
+            return;
+        }
+        Limits wanted = Launches.limits(container, PodLimits.ofRunning(pod, running.attempt(), runtime));
+        if (wanted.equals(work.limits.get(container.getName()))) {
             return;
         }
         try {

@@ -14,35 +14,38 @@ import java.util.Map;
 final class UnsupportedFeatures {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-/** The cached result for a spec. */
-record Described(PodSpec spec, String message) {}
+    /** The cached result for a spec. */
+    record Described(PodSpec spec, String message) {}
 
-private UnsupportedFeatures() {}
+    private UnsupportedFeatures() {}
 
     /** Describes the unsupported features for the user; empty if there are none. */
     static String of(Pod pod, ContainerRuntime runtime, PodState work) {
-Described known = work.unsupported;
-if (known == null || !known.spec.equals(pod.getSpec())) {
-known = new Described(pod.getSpec(), describe(pod, runtime));
-work.unsupported = known;
-}
-return known.message;
-}
+        Described known = work.unsupported;
+        if (known == null || !known.spec.equals(pod.getSpec())) {
+            known = new Described(pod.getSpec(), describe(pod, runtime));
+            work.unsupported = known;
+        }
+        return known.message;
+    }
 
-private static String describe(Pod pod, ContainerRuntime runtime) {
-List<String> messages = new ArrayList<>(runtime.lacks().stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning).toList());
-List<String> fields = UnsupportedFields.in(JSON.valueToTree(pod.getSpec()), runtime.runsImages() || runtime.virtual());
-if (!fields.isEmpty()) {
-messages.add("this node does not implement " + String.join(", ", fields));
-}
-return String.join("; ", messages);
+    private static String describe(Pod pod, ContainerRuntime runtime) {
+        List<String> messages = new ArrayList<>(
+                runtime.lacks().stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning).toList());
+        List<String> fields = UnsupportedFields.in(JSON.valueToTree(pod.getSpec()),
+                runtime.runsImages() || runtime.virtual());
+        if (!fields.isEmpty()) {
+            messages.add("this node does not implement " + String.join(", ", fields));
+        }
+        return String.join("; ", messages);
     }
 
     private static boolean wants(Pod pod, Lack lack) {
         return switch (lack) {
             case MOUNTS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> hasVolumes(container) || isReadOnly(container));
-            case LIMITS -> !PodLimits.of(pod).isEmpty() || ClientReferences.containers(pod).stream().anyMatch(UnsupportedFeatures::limited);
+            case LIMITS -> !PodLimits.of(pod).isEmpty()
+                    || ClientReferences.containers(pod).stream().anyMatch(UnsupportedFeatures::limited);
             case TERMINALS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> Boolean.TRUE.equals(container.getTty()));
             case PROCESSES, USERS -> false; // the first is never requested explicitly, and a lack of the second fails the start

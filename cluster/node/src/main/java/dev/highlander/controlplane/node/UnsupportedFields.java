@@ -17,12 +17,22 @@ final class UnsupportedFields {
             "lifecycle", Set.of("stopSignal"),
             "valueFrom", Set.of("fileKeyRef"),
             "volumeMounts", Set.of("mountPropagation", "recursiveReadOnly"),
-            "securityContext", Set.of("appArmorProfile", "fsGroupChangePolicy", "procMount", "seLinuxChangePolicy", "seLinuxOptions", "seccompProfile", "supplementalGroupsPolicy", "windowsOptions"),
+            "securityContext",
+            Set.of("appArmorProfile", "fsGroupChangePolicy", "procMount", "seLinuxChangePolicy", "seLinuxOptions",
+                    "seccompProfile", "supplementalGroupsPolicy", "windowsOptions"),
             "sources", Set.of("clusterTrustBundle", "podCertificate"),
-            "volumes", Set.of("awsElasticBlockStore", "azureDisk", "azureFile", "cephfs", "cinder", "csi", "fc", "flexVolume", "flocker", "gcePersistentDisk", "gitRepo", "glusterfs", "image", "iscsi", "nfs", "photonPersistentDisk", "portworxVolume", "quobyte", "rbd", "scaleIO", "storageos", "vsphereVolume"));
-    private static final Map<String, Set<String>> WITHOUT_DOCKER = Map.of("securityContext", Set.of("privileged", "sysctls"), "capabilities", Set.of("add"));
+            "volumes",
+            Set.of("awsElasticBlockStore", "azureDisk", "azureFile", "cephfs", "cinder", "csi", "fc", "flexVolume",
+                    "flocker", "gcePersistentDisk", "gitRepo", "glusterfs", "image", "iscsi", "nfs",
+                    "photonPersistentDisk", "portworxVolume", "quobyte", "rbd", "scaleIO", "storageos",
+                    "vsphereVolume"));
+    private static final Map<String, Set<String>> WITHOUT_DOCKER = Map.of("securityContext",
+            Set.of("privileged", "sysctls"), "capabilities", Set.of("add"));
     /** The values that ask for no more than the node does anyway. */
-    private static final Set<String> SATISFIED = Set.of("hostUsers=true", "os=linux", "restartPolicy=NotRequired", "mountPropagation=None", "recursiveReadOnly=Disabled", "recursiveReadOnly=IfPossible", "appArmorProfile=RuntimeDefault", "seccompProfile=RuntimeDefault", "fsGroupChangePolicy=Always", "procMount=Default", "supplementalGroupsPolicy=Merge", "privileged=false");
+    private static final Set<String> SATISFIED = Set.of("hostUsers=true", "os=linux", "restartPolicy=NotRequired",
+            "mountPropagation=None", "recursiveReadOnly=Disabled", "recursiveReadOnly=IfPossible",
+            "appArmorProfile=RuntimeDefault", "seccompProfile=RuntimeDefault", "fsGroupChangePolicy=Always",
+            "procMount=Default", "supplementalGroupsPolicy=Merge", "privileged=false");
 
     private final boolean docker;
     private final List<String> paths = new ArrayList<>();
@@ -43,8 +53,9 @@ final class UnsupportedFields {
             visit(name, value.get(i), path + "[" + i + "]");
         }
         value.forEachEntry((field, inner) -> {
-            boolean sidecar = name.equals("initContainers") && field.equals("restartPolicy") && inner.asText().equals("Always");
-if (sidecar || !isUnsupported(name.endsWith("Containers") ? "containers" : name, field)) {
+            boolean sidecar = name.equals("initContainers") && field.equals("restartPolicy")
+                    && inner.asText().equals("Always");
+            if (sidecar || !isUnsupported(name.endsWith("Containers") ? "containers" : name, field)) {
                 visit(field, inner, path + "." + field);
             } else if (!isSatisfied(field, inner)) {
                 paths.add(path + "." + field);
@@ -53,11 +64,14 @@ if (sidecar || !isUnsupported(name.endsWith("Containers") ? "containers" : name,
     }
 
     private boolean isUnsupported(String parent, String field) {
-        return EVERYWHERE.getOrDefault(parent, Set.of()).contains(field) || (!docker && WITHOUT_DOCKER.getOrDefault(parent, Set.of()).contains(field));
+        return EVERYWHERE.getOrDefault(parent, Set.of()).contains(field)
+                || (!docker && WITHOUT_DOCKER.getOrDefault(parent, Set.of()).contains(field));
     }
 
     /** An object, such as <code>{type: RuntimeDefault}</code>, is satisfied if all of its values are. */
     private static boolean isSatisfied(String field, JsonNode value) {
-        return value.isContainerNode() ? value.valueStream().allMatch(inner -> isSatisfied(field, inner)) : SATISFIED.contains(field + "=" + value.asText());
+        return value.isContainerNode()
+                ? value.valueStream().allMatch(inner -> isSatisfied(field, inner))
+                : SATISFIED.contains(field + "=" + value.asText());
     }
 }

@@ -59,12 +59,12 @@ class DockerPodFeaturesTest extends PodFeaturesContract {
     }
 
     @Test
-void aFailedStartIsAnEvent() {
-world.create(pod("absent", "").editSpec().editFirstContainer().withCommand("/absent").endContainer().endSpec());
-world.awaitEvent("Failed", "/absent");
-}
+    void aFailedStartIsAnEvent() {
+        world.create(pod("absent", "").editSpec().editFirstContainer().withCommand("/absent").endContainer().endSpec());
+        world.awaitEvent("Failed", "/absent");
+    }
 
-@Test
+    @Test
     void sysctlsAreSetForThePod() throws Exception {
         world.create(pod("safe", "cat /proc/sys/kernel/shm_rmid_forced /proc/sys/net/ipv4/tcp_fin_timeout").editSpec()
                 .withNewSecurityContext().addNewSysctl("kernel/shm_rmid_forced", "1")

@@ -50,22 +50,29 @@ class ProcessNodeTest {
     }
 
     @Test
-void aPodsOwnLimitHoldsAlsoUnderTheNextAgent() throws Exception {
-assumeFalse(world.runtime().lacks().contains(Lack.LIMITS), "limits need root and writable cgroups");
-Path go = directory.resolve("go");
-world.create(NodeFixture.pod("big", "until [ -e " + go + " ]; do sleep 0.1; done; exec dd if=/dev/zero of=/dev/null bs=200M count=1").editSpec().withRestartPolicy("Never").withNewResources().addToLimits("memory", new Quantity("32Mi")).endResources().endSpec());
-world.awaitReady("big");
-world.leave();
-world.client.pods().withName("big").edit(pod -> pod.edit().editSpec().withActiveDeadlineSeconds(600L).endSpec().build());
-world.comeBack();
-world.awaitPod("big", pod -> pod.getStatus().getObservedGeneration() == 2);
+    void aPodsOwnLimitHoldsAlsoUnderTheNextAgent() throws Exception {
+        assumeFalse(world.runtime().lacks().contains(Lack.LIMITS), "limits need root and writable cgroups");
+        Path go = directory.resolve("go");
+        world.create(NodeFixture
+                .pod("big",
+                        "until [ -e " + go
+                                + " ]; do sleep 0.1; done; exec dd if=/dev/zero of=/dev/null bs=200M count=1")
+                .editSpec().withRestartPolicy("Never").withNewResources().addToLimits("memory", new Quantity("32Mi"))
+                .endResources().endSpec());
+        world.awaitReady("big");
+        world.leave();
+        world.client.pods().withName("big")
+                .edit(pod -> pod.edit().editSpec().withActiveDeadlineSeconds(600L).endSpec().build());
+        world.comeBack();
+        world.awaitPod("big", pod -> pod.getStatus().getObservedGeneration() == 2);
 
-Files.createFile(go);
+        Files.createFile(go);
 
-assertThat(NodeFixture.main(world.awaitPhase("big", "Failed")).getState().getTerminated().getReason()).isEqualTo("OOMKilled");
-}
+        assertThat(NodeFixture.main(world.awaitPhase("big", "Failed")).getState().getTerminated().getReason())
+                .isEqualTo("OOMKilled");
+    }
 
-@Test
+    @Test
     void aKilledProcessComesBackAndADeletedPodIsGone() throws Exception {
         world.create(NodeFixture.pod("web", "echo hello from $HOSTNAME; sleep 1000"));
         Pod first = world.awaitReady("web");

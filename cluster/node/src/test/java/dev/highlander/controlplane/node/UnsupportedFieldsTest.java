@@ -24,19 +24,23 @@ class UnsupportedFieldsTest {
     @Test
     void everyPodFieldIsEitherImplementedOrWarnedOf() throws IOException {
         try (InputStream list = getClass().getResourceAsStream("/implemented-pod-fields.properties");
-                InputStream schema = getClass().getResourceAsStream("/dev/highlander/controlplane/apiserver/kinds/schema.json")) {
+                InputStream schema = getClass()
+                        .getResourceAsStream("/dev/highlander/controlplane/apiserver/kinds/schema.json")) {
             implemented.load(list);
             check(JSON.readTree(schema).path("definitions"), "PodSpec", spec -> spec);
         }
         assertThat(checked).isGreaterThan(500);
-        assertThat(unaccounted).as("fields that belong into exactly one of UnsupportedFields and implemented-pod-fields.properties").isEmpty();
+        assertThat(unaccounted)
+                .as("fields that belong into exactly one of UnsupportedFields and implemented-pod-fields.properties")
+                .isEmpty();
     }
 
     /** {@code inSpec} wraps a value of the type in a pod spec. */
     private void check(JsonNode definitions, String type, UnaryOperator<JsonNode> inSpec) {
         definitions.path(CORE + type).path("properties").forEachEntry((field, schema) -> {
             checked++;
-            UnaryOperator<JsonNode> withField = value -> inSpec.apply(JSON.createObjectNode().set(field, schema.has("items") ? JSON.createArrayNode().add(value) : value));
+            UnaryOperator<JsonNode> withField = value -> inSpec.apply(JSON.createObjectNode().set(field,
+                    schema.has("items") ? JSON.createArrayNode().add(value) : value));
             boolean warned = !UnsupportedFields.in(withField.apply(TextNode.valueOf("any")), true).isEmpty();
             if (warned == List.of(implemented.getProperty(type, "").split(" ", -1)).contains(field)) {
                 unaccounted.add(type + "." + field);
@@ -50,12 +54,14 @@ class UnsupportedFieldsTest {
 
     @Test
     void onlyValuesThatAskForSomethingAreNamed() throws IOException {
-        JsonNode spec = JSON.readTree("""
-                {"hostUsers": true, "os": {"name": "linux"}, "securityContext": {"seccompProfile": {"type": "RuntimeDefault"}},
-                 "nodeSelector": {"hostUsers": "no"},
-                 "initContainers": [{"securityContext": {"privileged": true}}, {"restartPolicy": "Always", "lifecycle": {"stopSignal": "SIGQUIT"}}]}""");
+        JsonNode spec = JSON.readTree(
+                """
+                        {"hostUsers": true, "os": {"name": "linux"}, "securityContext": {"seccompProfile": {"type": "RuntimeDefault"}},
+                         "nodeSelector": {"hostUsers": "no"},
+                         "initContainers": [{"securityContext": {"privileged": true}}, {"restartPolicy": "Always", "lifecycle": {"stopSignal": "SIGQUIT"}}]}""");
 
         assertThat(UnsupportedFields.in(spec, true)).containsExactly("spec.initContainers[1].lifecycle.stopSignal");
-        assertThat(UnsupportedFields.in(spec, false)).hasSize(2).contains("spec.initContainers[0].securityContext.privileged");
+        assertThat(UnsupportedFields.in(spec, false)).hasSize(2)
+                .contains("spec.initContainers[0].securityContext.privileged");
     }
 }

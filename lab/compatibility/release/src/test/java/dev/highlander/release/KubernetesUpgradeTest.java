@@ -49,7 +49,9 @@ class KubernetesUpgradeTest {
             ---
             {apiVersion: highlander.plexobject.io/v1, kind: WorkloadProcess, metadata: {name: worker}, spec: {template: {spec: {
               hostnameOverride: licensed, containers: [{name: main, image: i, command: [sleep, "1800"]}]}}}}
-            """.replace("$POD", POD_SPEC).replace("$CLAIM", "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}");
+            """
+            .replace("$POD", POD_SPEC)
+            .replace("$CLAIM", "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}");
     private static final int PODS = 6;
 
     private final Path directory;
@@ -68,8 +70,10 @@ class KubernetesUpgradeTest {
         try (PostgresServer postgres = PostgresServer.start()) {
             String store = "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres";
             try (Child old = cluster.up(released, "--store", store); KubernetesClient client = cluster.client()) {
-                await().atMost(Child.TIMEOUT).ignoreExceptions().until(() -> !client.resourceList(OBJECTS).serverSideApply().isEmpty());
-                await().atMost(Child.TIMEOUT).untilAsserted(() -> assertThat(client.pods().list().getItems()).hasSize(PODS).allMatch(pod -> pod.getStatus().getPhase().equals("Running")));
+                await().atMost(Child.TIMEOUT).ignoreExceptions()
+                        .until(() -> !client.resourceList(OBJECTS).serverSideApply().isEmpty());
+                await().atMost(Child.TIMEOUT).untilAsserted(() -> assertThat(client.pods().list().getItems())
+                        .hasSize(PODS).allMatch(pod -> pod.getStatus().getPhase().equals("Running")));
                 List<String> before = podsAndRevisions(client);
 
                 applyThroughBoth(client, Build.current(), store);
@@ -79,7 +83,8 @@ class KubernetesUpgradeTest {
                 try (Child up = cluster.up(Build.current(), "--store", store)) {
                     applyThroughBoth(client, released, store);
                     assertThat(podsAndRevisions(client)).as(up::output).isEqualTo(before);
-                    assertThat(client.v1().events().list().getItems()).noneMatch(event -> event.getReason().equals("ResizeError"));
+                    assertThat(client.v1().events().list().getItems())
+                            .noneMatch(event -> event.getReason().equals("ResizeError"));
                 }
             }
         }
@@ -87,9 +92,12 @@ class KubernetesUpgradeTest {
 
     private void applyThroughBoth(KubernetesClient first, Build build, String store) throws IOException {
         Path data = Files.createTempDirectory(directory, "second-");
-        try (Child server = build.start(data.resolve("log"), Main.class, "apiserver", "--store", store, "--data-dir", data, "--pki", cluster.data().resolve("pki"), "--api-port", 0, "--service-cluster-ip-range", Cluster.SERVICE_RANGE)) {
+        try (Child server = build.start(data.resolve("log"), Main.class, "apiserver", "--store", store, "--data-dir",
+                data, "--pki", cluster.data().resolve("pki"), "--api-port", 0, "--service-cluster-ip-range",
+                Cluster.SERVICE_RANGE)) {
             server.awaitOutput("(/kubeconfig)");
-            try (KubernetesClient second = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(data.resolve("kubeconfig").toFile())).build()) {
+            try (KubernetesClient second = new KubernetesClientBuilder()
+                    .withConfig(Config.fromKubeconfig(data.resolve("kubeconfig").toFile())).build()) {
                 List.of(second, first, second).forEach(this::applyUnchanged);
             }
         }
@@ -99,13 +107,19 @@ class KubernetesUpgradeTest {
         round++;
         for (var resource : client.resourceList(OBJECTS).resources().toList()) {
             Long generation = resource.get().getMetadata().getGeneration();
-            assertThat(resource.serverSideApply().getMetadata().getGeneration()).as(resource.item().getKind()).isEqualTo(generation);
+            assertThat(resource.serverSideApply().getMetadata().getGeneration()).as(resource.item().getKind())
+                    .isEqualTo(generation);
             // Makes this server write the object, for the other one to read.
-            resource.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"labels\":{\"round\":\"" + round + "\"}}}");
+            resource.patch(PatchContext.of(PatchType.JSON_MERGE),
+                    "{\"metadata\":{\"labels\":{\"round\":\"" + round + "\"}}}");
             if (resource.item().getApiVersion().equals("apps/v1")) {
                 // A new generation shows when the controller has compared the template with its revisions.
-                long next = resource.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"minReadySeconds\":" + round + "}}").getMetadata().getGeneration();
-                await().atMost(Child.TIMEOUT).until(() -> client.getKubernetesSerialization().convertValue(resource.get(), JsonNode.class).at("/status/observedGeneration").asLong() >= next);
+                long next = resource
+                        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"minReadySeconds\":" + round + "}}")
+                        .getMetadata().getGeneration();
+                await().atMost(Child.TIMEOUT)
+                        .until(() -> client.getKubernetesSerialization().convertValue(resource.get(), JsonNode.class)
+                                .at("/status/observedGeneration").asLong() >= next);
             }
         }
     }
@@ -114,10 +128,13 @@ class KubernetesUpgradeTest {
         List<String> all = new ArrayList<>();
         for (Pod pod : client.pods().list().getItems()) {
             var container = pod.getStatus().getContainerStatuses().getFirst();
-            all.add(String.join(" ", pod.getMetadata().getName(), pod.getMetadata().getUid(), "deleted=" + pod.isMarkedForDeletion(), container.getContainerID(), container.getState().toString()));
+            all.add(String.join(" ", pod.getMetadata().getName(), pod.getMetadata().getUid(),
+                    "deleted=" + pod.isMarkedForDeletion(), container.getContainerID(),
+                    container.getState().toString()));
         }
         client.apps().replicaSets().list().getItems().forEach(set -> all.add(set.getMetadata().getName()));
-        client.apps().controllerRevisions().list().getItems().forEach(revision -> all.add(revision.getMetadata().getName()));
+        client.apps().controllerRevisions().list().getItems()
+                .forEach(revision -> all.add(revision.getMetadata().getName()));
         return all;
     }
 }

@@ -111,7 +111,7 @@ final class AggregatedDiscovery {
         if (!kind.subresources().isEmpty()) {
             ArrayNode subresources = resource.putArray("subresources");
             for (Subresource subresource : kind.subresources().values()) {
-                
+
                 ObjectNode entry = subresources.addObject().put("subresource", subresource.name());
                 boolean own = subresource.responseGroupVersion().equals(kind.groupVersion()) && !kind.custom();
                 entry.set("responseKind",

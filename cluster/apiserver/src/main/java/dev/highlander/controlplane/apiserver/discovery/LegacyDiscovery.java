@@ -62,7 +62,7 @@ final class LegacyDiscovery {
         for (Kind kind : ServedResources.at(registry, groupVersion)) {
             resources.add(resource(kind));
             for (Subresource subresource : kind.subresources().values()) {
-                
+
                 resources.add(subresource(kind, subresource));
             }
         }

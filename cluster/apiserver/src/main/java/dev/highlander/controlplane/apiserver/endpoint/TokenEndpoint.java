@@ -69,7 +69,7 @@ final class TokenEndpoint {
         long seconds = spec.path("expirationSeconds").asLong();
         checkLife(seconds, spec.path("expirationSeconds"));
         List<String> audiences = audiences(spec);
-        
+
         Issued issued = tokens.issue(request.namespace(), request.name(), Metadata.of(account).uid(), audiences,
                 Duration.ofSeconds(seconds), bound(spec.path("boundObjectRef"), request, registry));
         Metadata.of(wanted).node()

@@ -93,15 +93,15 @@ final class CostEstimate {
         Value range = estimate(loop.iterRange());
         double once = range.cost + estimate(loop.accuInit()).cost;
         Map<String, List<String>> outer = Map.copyOf(loopVariables);
-if (loop.iterVar2().isEmpty()) {
-loopVariables.put(loop.iterVar(), below(range, kind(loop.iterRange()) == CelKind.MAP ? KEYS : ITEMS));
-} else {
-loopVariables.put(loop.iterVar(), kind(loop.iterRange()) == CelKind.MAP ? below(range, KEYS) : List.of());
-loopVariables.put(loop.iterVar2(), below(range, ITEMS));
-}
+        if (loop.iterVar2().isEmpty()) {
+            loopVariables.put(loop.iterVar(), below(range, kind(loop.iterRange()) == CelKind.MAP ? KEYS : ITEMS));
+        } else {
+            loopVariables.put(loop.iterVar(), kind(loop.iterRange()) == CelKind.MAP ? below(range, KEYS) : List.of());
+            loopVariables.put(loop.iterVar2(), below(range, ITEMS));
+        }
         double step = estimate(loop.loopCondition()).cost + estimate(loop.loopStep()).cost;
         loopVariables.clear();
-loopVariables.putAll(outer);
+        loopVariables.putAll(outer);
         return computed(once + estimate(loop.result()).cost + range.size * step, range.size);
     }
 

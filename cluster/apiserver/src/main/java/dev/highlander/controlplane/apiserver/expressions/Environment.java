@@ -43,17 +43,19 @@ final class Environment {
         NetworkFunctions.addTo(functions);
         AuthorizerFunctions.addTo(functions);
         FormatFunctions.addTo(functions);
-SemverFunctions.addTo(functions);
+        SemverFunctions.addTo(functions);
         COMPILER = CelCompilerFactory.standardCelCompilerBuilder()
                 .setOptions(OPTIONS)
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS), CelExtensions.comprehensions(),
+                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS),
+                        CelExtensions.comprehensions(),
                         CelExtensions.bindings())
                 .addFunctionDeclarations(functions.declarations())
                 .build();
         RUNTIME = Operators.addTo(CelRuntimeFactory.legacyCelRuntimeBuilder())
                 .setOptions(OPTIONS)
-                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS), CelExtensions.comprehensions())
+                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS),
+                        CelExtensions.comprehensions())
                 .addFunctionBindings(functions.bindings())
                 .build();
     }

@@ -28,12 +28,14 @@ final class ListFunctions {
         }
         table.member("sum", SimpleType.INT, arguments -> sum(list(arguments), 0L), of(SimpleType.INT));
         table.member("sum", SimpleType.UINT, arguments -> sum(list(arguments), UnsignedLong.ZERO), of(SimpleType.UINT));
-table.member("sum", SimpleType.DOUBLE, arguments -> sum(list(arguments), 0.0), of(SimpleType.DOUBLE));
+        table.member("sum", SimpleType.DOUBLE, arguments -> sum(list(arguments), 0.0), of(SimpleType.DOUBLE));
         table.member("sum", SimpleType.DURATION, arguments -> sum(list(arguments), Duration.ZERO),
                 of(SimpleType.DURATION));
         TypeParamType any = TypeParamType.create("T");
-        table.member("unwrapOpt", ListType.create(any), arguments -> list(arguments).stream().flatMap(item -> ((Optional<?>) item).stream()).toList(), of(OptionalType.create(any)));
-Parameter list = of(any);
+        table.member("unwrapOpt", ListType.create(any),
+                arguments -> list(arguments).stream().flatMap(item -> ((Optional<?>) item).stream()).toList(),
+                of(OptionalType.create(any)));
+        Parameter list = of(any);
         Parameter sought = new Parameter(any, Object.class);
         table.member("indexOf", SimpleType.INT, arguments -> (long) list(arguments).indexOf(arguments[1]), list,
                 sought);
@@ -81,8 +83,9 @@ Parameter list = of(any);
         for (int i = 0; i < list.size(); i++) {
             sum = switch (sum) {
                 case Long whole -> Math.addExact(whole, (Long) item(list, i));
-                case UnsignedLong whole -> UnsignedLong.valueOf(whole.bigIntegerValue().add(((UnsignedLong) item(list, i)).bigIntegerValue()));
-case Double number -> number + (Double) item(list, i);
+                case UnsignedLong whole ->
+                    UnsignedLong.valueOf(whole.bigIntegerValue().add(((UnsignedLong) item(list, i)).bigIntegerValue()));
+                case Double number -> number + (Double) item(list, i);
                 case Duration time -> time.plus((Duration) item(list, i));
                 default -> throw new IllegalArgumentException("cannot add " + sum);
             };

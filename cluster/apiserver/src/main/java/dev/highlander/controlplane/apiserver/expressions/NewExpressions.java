@@ -24,7 +24,8 @@ import java.util.List;
  */
 final class NewExpressions {
     /** Expands no macros, and knows no `quoted` field names. */
-private static final CelParser PLAIN_PARSER = CelParserFactory.standardCelParserBuilder().setOptions(Environment.OPTIONS.toBuilder().enableQuotedIdentifierSyntax(false).build()).build();
+    private static final CelParser PLAIN_PARSER = CelParserFactory.standardCelParserBuilder()
+            .setOptions(Environment.OPTIONS.toBuilder().enableQuotedIdentifierSyntax(false).build()).build();
 
     private final CelAbstractSyntaxTree tree;
 
@@ -35,20 +36,23 @@ private static final CelParser PLAIN_PARSER = CelParserFactory.standardCelParser
     /** Throws a {@link MalformedExpressionException} if Kubernetes would not compile the expression. */
     static void check(CelAbstractSyntaxTree tree) {
         CelNavigableAst.fromAst(tree).getRoot().allNodes().forEach(new NewExpressions(tree)::checkNode);
-String source = tree.getSource().getContent().toString();
-if (source.contains("`") || source.contains("bind")) {
-checkSyntax(source);
-}
-}
+        String source = tree.getSource().getContent().toString();
+        if (source.contains("`") || source.contains("bind")) {
+            checkSyntax(source);
+        }
+    }
 
-/** Checks what the compiled tree no longer shows. */
-private static void checkSyntax(String source) {
-try {
-rejectIf(CelNavigableAst.fromAst(PLAIN_PARSER.parse(source).getAst()).getRoot().allNodes().anyMatch(node -> node.expr().callOrDefault().function().equals("bind")), "undeclared reference to 'cel.bind'");
-} catch (CelValidationException e) {
-throw new MalformedExpressionException("compilation failed: " + e.getMessage());
-}
-}
+    /** Checks what the compiled tree no longer shows. */
+    private static void checkSyntax(String source) {
+        try {
+            rejectIf(
+                    CelNavigableAst.fromAst(PLAIN_PARSER.parse(source).getAst()).getRoot().allNodes()
+                            .anyMatch(node -> node.expr().callOrDefault().function().equals("bind")),
+                    "undeclared reference to 'cel.bind'");
+        } catch (CelValidationException e) {
+            throw new MalformedExpressionException("compilation failed: " + e.getMessage());
+        }
+    }
 
     private void checkNode(CelNavigableExpr node) {
         CelExpr expression = node.expr();
@@ -67,14 +71,16 @@ throw new MalformedExpressionException("compilation failed: " + e.getMessage());
 
     private void checkCall(CelExpr.CelCall call) {
         rejectIf(call.function().equals("reverse"), "undeclared reference to 'reverse'");
-        rejectIf(call.function().equals("sign") && call.target().isPresent(), "found no matching overload for 'sign'; write sign(quantity)");
+        rejectIf(call.function().equals("sign") && call.target().isPresent(),
+                "found no matching overload for 'sign'; write sign(quantity)");
         if (call.args().isEmpty()) {
             return;
         }
         if (call.function().equals("format") && call.target().isPresent()) {
-checkFormat(call.target().get().constantOrDefault(), call.args().getFirst());
-}
-CelConstant constant = (call.target().isPresent() ? call.args().getFirst() : call.args().getLast()).constantOrDefault();
+            checkFormat(call.target().get().constantOrDefault(), call.args().getFirst());
+        }
+        CelConstant constant = (call.target().isPresent() ? call.args().getFirst() : call.args().getLast())
+                .constantOrDefault();
         if (constant.getKind() != CelConstant.Kind.STRING_VALUE) {
             return;
         }
@@ -85,39 +91,42 @@ CelConstant constant = (call.target().isPresent() ? call.args().getFirst() : cal
                 case "timestamp" -> Instant.parse(constant.stringValue());
                 case "int" -> Long.parseLong(constant.stringValue());
                 case "double" -> Double.parseDouble(constant.stringValue());
-case "uint" -> Long.parseUnsignedLong(constant.stringValue());
+                case "uint" -> Long.parseUnsignedLong(constant.stringValue());
                 default -> constant;
             };
         } catch (PatternSyntaxException | IllegalArgumentException | DateTimeException e) {
-            throw rejection("invalid " + call.function() + " argument '" + constant.stringValue() + "': " + e.getMessage());
+            throw rejection(
+                    "invalid " + call.function() + " argument '" + constant.stringValue() + "': " + e.getMessage());
         }
     }
 
     /** A literal format string must fit a literal list of arguments. */
-private void checkFormat(CelConstant template, CelExpr arguments) {
-if (template.getKind() != CelConstant.Kind.STRING_VALUE || arguments.getKind() != CelExpr.ExprKind.Kind.LIST) {
-return;
-}
-String[] clauses = template.stringValue().replace("%%", "").split("%(\\.\\d+)?", -1);
-List<CelExpr> values = arguments.list().elements();
-rejectIf(clauses.length - 1 != values.size(), "the format string needs " + (clauses.length - 1) + " arguments, but has " + values.size());
-for (int i = 0; i < values.size(); i++) {
-String type = typeName(values.get(i), false);
-String allowed = switch ((clauses[i + 1] + " ").charAt(0)) {
-case 's' -> ".*";
-case 'd', 'o' -> "dyn|int|uint";
-case 'b' -> "dyn|int|uint|bool";
-case 'x', 'X' -> "dyn|int|uint|string|bytes";
-case 'f', 'e' -> "dyn|double|string";
-default -> throw rejection("unrecognized formatting clause %" + clauses[i + 1]);
-};
-rejectIf(!type.matches(allowed), "formatting clause " + (i + 1) + " cannot be used on " + type);
-}
-}
+    private void checkFormat(CelConstant template, CelExpr arguments) {
+        if (template.getKind() != CelConstant.Kind.STRING_VALUE || arguments.getKind() != CelExpr.ExprKind.Kind.LIST) {
+            return;
+        }
+        String[] clauses = template.stringValue().replace("%%", "").split("%(\\.\\d+)?", -1);
+        List<CelExpr> values = arguments.list().elements();
+        rejectIf(clauses.length - 1 != values.size(),
+                "the format string needs " + (clauses.length - 1) + " arguments, but has " + values.size());
+        for (int i = 0; i < values.size(); i++) {
+            String type = typeName(values.get(i), false);
+            String allowed = switch ((clauses[i + 1] + " ").charAt(0)) {
+                case 's' -> ".*";
+                case 'd', 'o' -> "dyn|int|uint";
+                case 'b' -> "dyn|int|uint|bool";
+                case 'x', 'X' -> "dyn|int|uint|string|bytes";
+                case 'f', 'e' -> "dyn|double|string";
+                default -> throw rejection("unrecognized formatting clause %" + clauses[i + 1]);
+            };
+            rejectIf(!type.matches(allowed), "formatting clause " + (i + 1) + " cannot be used on " + type);
+        }
+    }
 
-private static boolean isArgumentOfFormat(CelNavigableExpr node) {
+    private static boolean isArgumentOfFormat(CelNavigableExpr node) {
         CelNavigableExpr parent = node.parent().orElse(null);
-        return parent != null && (parent.expr().callOrDefault().function().equals("format") || isArgumentOfFormat(parent));
+        return parent != null
+                && (parent.expr().callOrDefault().function().equals("format") || isArgumentOfFormat(parent));
     }
 
     /** All items of a list must have one type, and so must the keys and the values of a map. */
@@ -133,7 +142,8 @@ private static boolean isArgumentOfFormat(CelNavigableExpr node) {
             values.add(typeName(entry.value(), entry.optionalEntry()));
         }
         for (List<String> types : List.of(keys, values)) {
-            types.forEach(type -> rejectIf(!type.equals(types.getFirst()), "expected type '" + types.getFirst() + "' but found '" + type + "'"));
+            types.forEach(type -> rejectIf(!type.equals(types.getFirst()),
+                    "expected type '" + types.getFirst() + "' but found '" + type + "'"));
         }
     }
 

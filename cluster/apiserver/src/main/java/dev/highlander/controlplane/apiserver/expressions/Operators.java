@@ -48,7 +48,7 @@ final class Operators {
                         CelFunctionBinding.from("add_list", List.class, List.class, Operators::concatenate),
                         CelFunctionBinding.from("in_list", Object.class, List.class, Operators::contains),
                         CelFunctionBinding.from("double_to_string", Double.class, Operators::text),
-conversion("string_to_int64", "int", Long::parseLong),
+                        conversion("string_to_int64", "int", Long::parseLong),
                         conversion("string_to_double", "double", Double::parseDouble),
                         conversion("string_to_duration", "google.protobuf.Duration",
                                 Operators::duration));
@@ -80,18 +80,18 @@ conversion("string_to_int64", "int", Long::parseLong),
     }
 
     /** cel-java's parser lacks some of Go's forms, but knows durations of more than 292 years. */
-static Duration duration(String text) {
-return GoDuration.parse(text).orElseGet(() -> RuntimeHelpers.createJavaDurationFromString(text));
-}
+    static Duration duration(String text) {
+        return GoDuration.parse(text).orElseGet(() -> RuntimeHelpers.createJavaDurationFromString(text));
+    }
 
-private static String text(double number) {
-if (Double.isInfinite(number)) {
-return number > 0 ? "+Inf" : "-Inf";
-}
-return Double.isNaN(number) ? "NaN" : GoSyntax.plain(number);
-}
+    private static String text(double number) {
+        if (Double.isInfinite(number)) {
+            return number > 0 ? "+Inf" : "-Inf";
+        }
+        return Double.isNaN(number) ? "NaN" : GoSyntax.plain(number);
+    }
 
-private static boolean contains(Object value, List<?> list) {
+    private static boolean contains(Object value, List<?> list) {
         return list.stream().anyMatch(item -> equal(value, item));
     }
 

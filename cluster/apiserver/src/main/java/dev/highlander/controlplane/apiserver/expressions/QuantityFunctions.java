@@ -23,8 +23,8 @@ final class QuantityFunctions {
         table.member("asApproximateFloat", SimpleType.DOUBLE, arguments -> of(arguments, 0).amount().doubleValue(),
                 QUANTITY);
         table.global("sign", SimpleType.INT, arguments -> (long) of(arguments, 0).signum(), QUANTITY);
-// Only stored expressions may use this form.
-table.member("sign", SimpleType.INT, arguments -> (long) of(arguments, 0).signum(), QUANTITY);
+        // Only stored expressions may use this form.
+        table.member("sign", SimpleType.INT, arguments -> (long) of(arguments, 0).signum(), QUANTITY);
         table.member("add", QUANTITY.type(), arguments -> of(arguments, 0).add(of(arguments, 1)), QUANTITY, QUANTITY);
         table.member("add", QUANTITY.type(), arguments -> of(arguments, 0).add(whole(arguments, 1)), QUANTITY, NUMBER);
         table.member("sub", QUANTITY.type(), arguments -> of(arguments, 0).subtract(of(arguments, 1)), QUANTITY,

@@ -27,11 +27,11 @@ final class RuleCompiler {
 
     private final DeclaredTypes types;
     private final Predicate<String> isStored;
-private final Problems problems;
+    private final Problems problems;
 
     /** {@code isStored} tells the expressions that are exempt from {@link NewExpressions}. */
-RuleCompiler(Schema root, Predicate<String> isStored, Problems problems) {
-this.isStored = isStored;
+    RuleCompiler(Schema root, Predicate<String> isStored, Problems problems) {
+        this.isStored = isStored;
         this.types = new DeclaredTypes(root);
         this.problems = problems;
     }
@@ -97,10 +97,10 @@ this.isStored = isStored;
     private @Nullable Expression expression(String source, CelType result, Environment environment, FieldPath at) {
         try {
             Expression expression = environment.compile(source, result);
-if (!isStored.test(source)) {
-NewExpressions.check(expression.tree());
-}
-return expression;
+            if (!isStored.test(source)) {
+                NewExpressions.check(expression.tree());
+            }
+            return expression;
         } catch (MalformedExpressionException e) {
             problems.invalid(at, source, e.getMessage());
             return null;

@@ -14,7 +14,8 @@ final class SemverFunctions {
     private static final Parameter NORMALIZE = new Parameter(SimpleType.BOOL, Boolean.class);
     private static final Parameter VERSION = new Parameter(OpaqueType.create("kubernetes.Semver"), Semver.class);
     private static final String IDENTIFIERS = "[-0-9A-Za-z]++(?:\\.[-0-9A-Za-z]++)*+";
-    private static final Pattern SYNTAX = Pattern.compile("(\\d++\\.\\d++\\.\\d++)(?:-(" + IDENTIFIERS + "))?(?:\\+" + IDENTIFIERS + ")?");
+    private static final Pattern SYNTAX = Pattern
+            .compile("(\\d++\\.\\d++\\.\\d++)(?:-(" + IDENTIFIERS + "))?(?:\\+" + IDENTIFIERS + ")?");
     private static final Pattern NUMBER = Pattern.compile("\\d++");
 
     /** Build metadata is left out, because no comparison uses it. */
@@ -32,7 +33,8 @@ final class SemverFunctions {
         table.member("patch", SimpleType.INT, arguments -> number(arguments, 2), VERSION);
         table.member("isLessThan", SimpleType.BOOL, arguments -> compare(arguments) < 0, VERSION, VERSION);
         table.member("isGreaterThan", SimpleType.BOOL, arguments -> compare(arguments) > 0, VERSION, VERSION);
-        table.member("compareTo", SimpleType.INT, arguments -> (long) Integer.signum(compare(arguments)), VERSION, VERSION);
+        table.member("compareTo", SimpleType.INT, arguments -> (long) Integer.signum(compare(arguments)), VERSION,
+                VERSION);
     }
 
     private static boolean isSemver(Object[] arguments) {
@@ -50,7 +52,8 @@ final class SemverFunctions {
         if (!parts.matches()) {
             throw new IllegalArgumentException("\"" + text + "\" is not a semantic version such as 1.2.3");
         }
-        return new Semver(identifiers(parts.group(1)), parts.group(2) == null ? List.of() : identifiers(parts.group(2)));
+        return new Semver(identifiers(parts.group(1)),
+                parts.group(2) == null ? List.of() : identifiers(parts.group(2)));
     }
 
     /** Removes a leading "v" and leading zeros, and adds a missing minor or patch number: v01.2 becomes 1.2.0. */
@@ -66,7 +69,8 @@ final class SemverFunctions {
     private static List<String> identifiers(String text) {
         List<String> identifiers = List.of(text.split("\\.", -1));
         for (String identifier : identifiers) {
-            if (NUMBER.matcher(identifier).matches() && !Long.toUnsignedString(Long.parseUnsignedLong(identifier)).equals(identifier)) {
+            if (NUMBER.matcher(identifier).matches()
+                    && !Long.toUnsignedString(Long.parseUnsignedLong(identifier)).equals(identifier)) {
                 throw new IllegalArgumentException("version number \"" + identifier + "\" must not have leading zeros");
             }
         }
@@ -90,7 +94,8 @@ final class SemverFunctions {
     }
 
     private static int compareLists(List<String> one, List<String> other) {
-        return Arrays.compare(one.toArray(String[]::new), other.toArray(String[]::new), SemverFunctions::compareIdentifiers);
+        return Arrays.compare(one.toArray(String[]::new), other.toArray(String[]::new),
+                SemverFunctions::compareIdentifiers);
     }
 
     /** Numbers come before words. */

@@ -46,11 +46,11 @@ public final class ValidationRules {
      * @param path its path in the CRD
      */
     public static void check(Schema schema, FieldPath path, Problems problems) {
-check(schema, Set.of(), path, problems);
-}
+        check(schema, Set.of(), path, problems);
+    }
 
-/** Checks a changed schema. The {@code stored} expressions stay valid even if Kubernetes would not compile them. */
-public static void check(Schema schema, Set<String> stored, FieldPath path, Problems problems) {
+    /** Checks a changed schema. The {@code stored} expressions stay valid even if Kubernetes would not compile them. */
+    public static void check(Schema schema, Set<String> stored, FieldPath path, Problems problems) {
         if (has(schema)) {
             LargeStack.call(() -> {
                 int before = problems.all().size();
@@ -98,7 +98,8 @@ public static void check(Schema schema, Set<String> stored, FieldPath path, Prob
         if (root == null) {
             // Errors can be ignored here: CRD validation has already rejected invalid rules.
             root = LargeStack
-                    .call(() -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, _ -> true, new Problems())));
+                    .call(() -> compile(schema, FieldPath.ROOT, null,
+                            new RuleCompiler(schema, _ -> true, new Problems())));
             compiled = root;
         }
         return root;

@@ -43,7 +43,7 @@ public final class WriteExpressions {
     private final Map<String, WriteExpression> variables = new LinkedHashMap<>();
     private final @Nullable CelTypeProvider more;
     private final boolean strict;
-private CelCompiler compiler;
+    private CelCompiler compiler;
 
     /** The required result type of an expression. */
     public enum Result {
@@ -75,16 +75,16 @@ private CelCompiler compiler;
      * @param schema the type of {@code object} and {@code oldObject}; null for dynamic typing
      */
     public WriteExpressions(boolean params, @Nullable Schema schema) {
-this(params, schema, false);
-}
+        this(params, schema, false);
+    }
 
-/** Creates a compiler that validates a write. It also rejects what only expressions of earlier versions may contain. */
-public static WriteExpressions strict(boolean params) {
-return new WriteExpressions(params, null, true);
-}
+    /** Creates a compiler that validates a write. It also rejects what only expressions of earlier versions may contain. */
+    public static WriteExpressions strict(boolean params) {
+        return new WriteExpressions(params, null, true);
+    }
 
-private WriteExpressions(boolean params, @Nullable Schema schema, boolean strict) {
-this.strict = strict;
+    private WriteExpressions(boolean params, @Nullable Schema schema, boolean strict) {
+        this.strict = strict;
         DeclaredTypes declared = schema == null ? null : DeclaredTypes.ofWhole(schema);
         CelType object = declared == null || schema == null ? null : declared.typeOf(schema);
         CelType known = object == null ? SimpleType.DYN : object;
@@ -116,9 +116,9 @@ this.strict = strict;
                         : "must evaluate to one of " + result.types.stream().map(CelType::name).toList());
             }
             if (strict) {
-NewExpressions.check(tree);
-}
-return new WriteExpression(source, Environment.program(tree));
+                NewExpressions.check(tree);
+            }
+            return new WriteExpression(source, Environment.program(tree));
         });
     }
 
@@ -134,9 +134,9 @@ return new WriteExpression(source, Environment.program(tree));
             types.put(name, tree.getResultType());
             compiler = compiler.toCompilerBuilder().setTypeProvider(provider()).build();
             if (strict) {
-NewExpressions.check(tree); // last, so that the expressions that use a stored variable still compile
-}
-return true;
+                NewExpressions.check(tree); // last, so that the expressions that use a stored variable still compile
+            }
+            return true;
         });
     }
 

@@ -94,7 +94,9 @@ final class CreateVerb {
         Kind kind = request.kind();
         Key key = Reading.key(kind, request.namespace(), Metadata.of(object).name());
         if (request.options().dryRun()) {
-            return commits.store().view().get(key) == null ? new Result.Shown(ObjectCodec.asIfStored(object, request.kind()), true) : null;
+            return commits.store().view().get(key) == null
+                    ? new Result.Shown(ObjectCodec.asIfStored(object, request.kind()), true)
+                    : null;
         }
         Outcome outcome = commits.create(request, key, ObjectCodec.encode(object, kind, request.registry()));
         return switch (outcome) {

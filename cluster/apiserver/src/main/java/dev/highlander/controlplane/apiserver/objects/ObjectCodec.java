@@ -45,14 +45,14 @@ public final class ObjectCodec {
     /** Like {@link #decode}, with the given revision as the resourceVersion. */
     public static ObjectNode decodeAt(Entry entry, Kind kind, Revision revision) {
         ObjectNode stored = Json.readObject(entry.bytesAt(revision));
-StoredTemplates.removeNullTimestamps(stored, kind);
-return kind.storage().fromStorage().apply(stored);
-}
+        StoredTemplates.removeNullTimestamps(stored, kind);
+        return kind.storage().fromStorage().apply(stored);
+    }
 
-/** What a dry run returns. A custom resource loses the fields that its storage version lacks. */
-static ObjectNode asIfStored(ObjectNode object, Kind kind) {
-return kind.custom() ? kind.storage().fromStorage().apply(kind.storage().toStorage().apply(object)) : object;
-}
+    /** What a dry run returns. A custom resource loses the fields that its storage version lacks. */
+    static ObjectNode asIfStored(ObjectNode object, Kind kind) {
+        return kind.custom() ? kind.storage().fromStorage().apply(kind.storage().toStorage().apply(object)) : object;
+    }
 
     /** Decodes entries lazily. */
     public static Iterable<ObjectNode> decodeAll(List<Entry> entries, Kind kind) {

@@ -20,9 +20,12 @@ final class StoredTemplates {
     private static final String TIMESTAMP = "creationTimestamp";
     private static final JsonPointer USUAL = JsonPointer.compile("/spec/template");
     /** Where the objects of a collection have their pod template. A pod is its own. */
-    private static final Map<String, JsonPointer> TEMPLATES = Map.of(PODS, JsonPointer.empty(), "podtemplates", JsonPointer.compile("/template"),
-            "replicationcontrollers", USUAL, "deployments.apps", USUAL, "replicasets.apps", USUAL, "statefulsets.apps", USUAL,
-            "daemonsets.apps", USUAL, "jobs.batch", USUAL, "cronjobs.batch", JsonPointer.compile("/spec/jobTemplate/spec/template"));
+    private static final Map<String, JsonPointer> TEMPLATES = Map.of(PODS, JsonPointer.empty(), "podtemplates",
+            JsonPointer.compile("/template"),
+            "replicationcontrollers", USUAL, "deployments.apps", USUAL, "replicasets.apps", USUAL, "statefulsets.apps",
+            USUAL,
+            "daemonsets.apps", USUAL, "jobs.batch", USUAL, "cronjobs.batch",
+            JsonPointer.compile("/spec/jobTemplate/spec/template"));
 
     private StoredTemplates() {}
 
@@ -99,7 +102,8 @@ final class StoredTemplates {
         }
         if (spec.equals(before)) {
             template.set("spec", spec);
-            removed.forEach(field -> warnings.add(field + " has no effect in this cluster, and is stored only with another change of the pod spec"));
+            removed.forEach(field -> warnings.add(
+                    field + " has no effect in this cluster, and is stored only with another change of the pod spec"));
         }
     }
 

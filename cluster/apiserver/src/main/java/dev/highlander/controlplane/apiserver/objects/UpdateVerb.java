@@ -106,10 +106,11 @@ final class UpdateVerb {
             return new Result.Shown(ObjectCodec.asIfStored(object, kind), false);
         }
         Document document = ObjectCodec.encode(object, kind, request.registry());
-if (kind.custom() && Arrays.equals(document.head(), current.document().head()) && Arrays.equals(document.tail(), current.document().tail())) {
-return new Result.Stored(current, false); // the storage version lacks all changed fields
-}
-Outcome outcome = commits.update(request, current, document,
+        if (kind.custom() && Arrays.equals(document.head(), current.document().head())
+                && Arrays.equals(document.tail(), current.document().tail())) {
+            return new Result.Stored(current, false); // the storage version lacks all changed fields
+        }
+        Outcome outcome = commits.update(request, current, document,
                 Metadata.of(old).node().has("deletionTimestamp"));
         return switch (outcome) {
             case Outcome.Committed(var event) -> new Result.Stored(Objects.requireNonNull(event.current()), false);

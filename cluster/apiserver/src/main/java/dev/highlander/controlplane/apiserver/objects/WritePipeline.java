@@ -43,7 +43,8 @@ final class WritePipeline {
     /** The built-in kinds whose labels a write to the status cannot change. */
     private static final Set<String> KEEP_LABELS = Set.of("deployments.apps", "apiservices.apiregistration.k8s.io",
             "flowschemas.flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
-            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io", "servicecidrs.networking.k8s.io", "resourceclaims.resource.k8s.io");
+            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io",
+            "servicecidrs.networking.k8s.io", "resourceclaims.resource.k8s.io");
     private static final FieldSet LABELS_AND_SPEC = FieldSet
             .ofFields(List.of(List.of("metadata", "labels"), List.of("spec")));
 
@@ -136,9 +137,9 @@ final class WritePipeline {
         dropRepeatedOwners(request, object);
         Defaulter.fill(kind.schema(), object);
         if (request.subresource().isEmpty()) {
-StoredTemplates.ignoreIneffectiveChange(object, old, kind, request.warnings());
-}
-updateManagedFields(request, object, old);
+            StoredTemplates.ignoreIneffectiveChange(object, old, kind, request.warnings());
+        }
+        updateManagedFields(request, object, old);
         if (kind.custom()) {
             // Only now, because a custom resource's managedFields are computed from the whole request body.
             keepOtherParts(object, old, kind, status, own);
@@ -151,10 +152,11 @@ updateManagedFields(request, object, old);
             kind.strategy().prepareForUpdate(object, old);
         }
         Normalizer.normalize(kind.schema(), object);
-        if (!status && (part || !own) && kind.strategy().hasGeneration() && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
-metadata.setGeneration(before.generation() + 1);
-}
-if (status) {
+        if (!status && (part || !own) && kind.strategy().hasGeneration()
+                && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
+            metadata.setGeneration(before.generation() + 1);
+        }
+        if (status) {
             kind.strategy().validateStatusUpdate(object, old, problems);
         } else if (part) {
             kind.strategy().validate(object, problems);
@@ -273,10 +275,10 @@ if (status) {
         known.removeIf(problem -> problem.kind() == FieldProblem.Kind.TOO_LONG
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
         // A stored CEL expression may move to another place in its list. The message contains the expression.
-Set<String> storedExpressions = known.stream().filter(problem -> problem.field().matches(".*[eE]xpression")).map(FieldProblem::message).collect(Collectors.toSet());
-List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message()))
-// Only a creation uses generateName.
-.filter(problem -> !problem.field().equals("metadata.generateName")).toList();
+        Set<String> storedExpressions = known.stream().filter(problem -> problem.field().matches(".*[eE]xpression"))
+                .map(FieldProblem::message).collect(Collectors.toSet());
+        List<FieldProblem> introduced = problems.all().stream()
+                .filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message())).toList();
         // Do not ratchet errors that prevented the CEL rules from running.
         return introduced.isEmpty() && kind.custom() && Validator.blocksRules(problems) ? problems.all() : introduced;
     }

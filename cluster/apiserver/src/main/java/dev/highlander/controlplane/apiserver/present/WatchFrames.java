@@ -104,13 +104,13 @@ public final class WatchFrames {
                 return found.frame();
             }
             boolean decoded = representation.form() == Form.OBJECT && !ObjectCodec.isKeptAsServed(kind);
-byte[] frame = decoded ? own(event) : fromStoredBytes(event);
-recent.set(slot, new Shared(entry(event), event.shownAt().value(), event.type(), kind, frame));
-return frame;
-}
+            byte[] frame = decoded ? own(event) : fromStoredBytes(event);
+            recent.set(slot, new Shared(entry(event), event.shownAt().value(), event.type(), kind, frame));
+            return frame;
+        }
 
-private byte[] fromStoredBytes(WatchEvent event) {
-byte[] head = ("{\"type\":\"" + event.type() + "\",\"object\":").getBytes(StandardCharsets.US_ASCII);
+        private byte[] fromStoredBytes(WatchEvent event) {
+            byte[] head = ("{\"type\":\"" + event.type() + "\",\"object\":").getBytes(StandardCharsets.US_ASCII);
             Document document = entry(event).document();
             String revision = event.shownAt().toString();
             return representation.form() == Form.METADATA

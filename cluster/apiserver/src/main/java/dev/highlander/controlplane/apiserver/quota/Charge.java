@@ -89,9 +89,10 @@ record Charge(String group, String plural, ObjectNode object, @Nullable ObjectNo
     private void requireSpecified(String quota, ResourceList hard) throws RefusedException {
         Set<String> asked = new TreeSet<>(hard.all().keySet());
         asked.retainAll(MUST_BE_SPECIFIED);
-Map<String, Quantity> ofPod = new TreeMap<>();
-ObjectUsage.compute(PodResources.of(object.path("spec"), "requests"), PodResources.of(object.path("spec"), "limits"), ofPod);
-asked.removeAll(ofPod.keySet());
+        Map<String, Quantity> ofPod = new TreeMap<>();
+        ObjectUsage.compute(PodResources.of(object.path("spec"), "requests"),
+                PodResources.of(object.path("spec"), "limits"), ofPod);
+        asked.removeAll(ofPod.keySet());
         Map<String, Set<String>> missing = new TreeMap<>();
         for (String list : List.of("containers", "initContainers")) {
             for (JsonNode container : object.path("spec").path(list)) {

@@ -35,11 +35,12 @@ final class QuotaScopes {
     }
 
     private static boolean holds(String scope, String operator, List<String> values, boolean pod, JsonNode object) {
-JsonNode spec = object.path("spec");
-if (scope.equals("VolumeAttributesClass")) {
-return object.path("kind").asText().equals("PersistentVolumeClaim") && selects(operator, values, spec.path("volumeAttributesClassName").asText());
-}
-return pod && switch (scope) {
+        JsonNode spec = object.path("spec");
+        if (scope.equals("VolumeAttributesClass")) {
+            return object.path("kind").asText().equals("PersistentVolumeClaim")
+                    && selects(operator, values, spec.path("volumeAttributesClassName").asText());
+        }
+        return pod && switch (scope) {
             case "Terminating" -> spec.hasNonNull("activeDeadlineSeconds");
             case "NotTerminating" -> !spec.hasNonNull("activeDeadlineSeconds");
             case "BestEffort" -> isBestEffort(spec);
@@ -51,28 +52,28 @@ return pod && switch (scope) {
     }
 
     private static boolean selects(String operator, List<String> values, String className) {
-return switch (operator) {
-case "In" -> values.contains(className);
-case "NotIn" -> !values.contains(className);
-case "DoesNotExist" -> className.isEmpty();
-default -> !className.isEmpty();
-};
-}
+        return switch (operator) {
+            case "In" -> values.contains(className);
+            case "NotIn" -> !values.contains(className);
+            case "DoesNotExist" -> className.isEmpty();
+            default -> !className.isEmpty();
+        };
+    }
 
-/** Whether the pod's QoS class is BestEffort. */
-private static boolean isBestEffort(JsonNode spec) {
-List<JsonNode> owners = new ArrayList<>(List.of(spec));
-spec.path("containers").forEach(owners::add);
-spec.path("initContainers").forEach(owners::add);
-for (JsonNode owner : owners) {
-for (String side : List.of("requests", "limits")) {
-if (!PodResources.of(owner, side).only(List.of("cpu", "memory")).positive().isEmpty()) {
-return false;
-}
-}
-}
-return true;
-}
+    /** Whether the pod's QoS class is BestEffort. */
+    private static boolean isBestEffort(JsonNode spec) {
+        List<JsonNode> owners = new ArrayList<>(List.of(spec));
+        spec.path("containers").forEach(owners::add);
+        spec.path("initContainers").forEach(owners::add);
+        for (JsonNode owner : owners) {
+            for (String side : List.of("requests", "limits")) {
+                if (!PodResources.of(owner, side).only(List.of("cpu", "memory")).positive().isEmpty()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
 
     private static boolean crossesNamespaces(JsonNode affinity) {
         for (String kind : List.of("podAffinity", "podAntiAffinity")) {

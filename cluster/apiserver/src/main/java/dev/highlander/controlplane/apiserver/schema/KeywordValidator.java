@@ -182,7 +182,8 @@ final class KeywordValidator {
         long length = rules.minLength() >= 0 || rules.maxLength() >= 0 ? text.codePointCount(0, text.length()) : 0;
         TextPattern pattern = rules.pattern();
         if (rules.maxLength() >= 0 && length > rules.maxLength()) {
-            fail(Kind.TOO_LONG, path, "Too long: may not be more than " + rules.maxLength() + (rules.maxLength() == 1 ? " byte" : " bytes"));
+            fail(Kind.TOO_LONG, path, "Too long: may not be more than " + rules.maxLength()
+                    + (rules.maxLength() == 1 ? " byte" : " bytes"));
         } else if (length < rules.minLength()) {
             invalid(path, value, "should be at least " + rules.minLength() + " chars long");
         } else if (pattern != null && !pattern.isFoundIn(text)) {
@@ -270,7 +271,8 @@ final class KeywordValidator {
             invalid(path, IntNode.valueOf(size), "should have at least " + least + " " + unit);
         }
         if (most >= 0 && size > most) {
-            fail(Kind.TOO_MANY, path, "Too many: " + size + ": must have at most " + most + (most == 1 ? " item" : " items"));
+            fail(Kind.TOO_MANY, path,
+                    "Too many: " + size + ": must have at most " + most + (most == 1 ? " item" : " items"));
         }
     }
 

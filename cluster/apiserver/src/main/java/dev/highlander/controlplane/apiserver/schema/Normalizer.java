@@ -22,13 +22,13 @@ public final class Normalizer {
     /** Silently prunes a custom resource and applies its defaults in place, as on a read from storage. */
     public static void conform(Schema schema, ObjectNode object) {
         prune(schema, object);
-Defaulter.fill(schema, object);
-}
+        Defaulter.fill(schema, object);
+    }
 
-/** Silently prunes a custom resource in place. */
-public static void prune(Schema schema, ObjectNode object) {
-Pruner.prune((SchemaNode) schema, object);
-}
+    /** Silently prunes a custom resource in place. */
+    public static void prune(Schema schema, ObjectNode object) {
+        Pruner.prune((SchemaNode) schema, object);
+    }
 
     /** Returns the type's zero value as a new tree. */
     public static ObjectNode zero(Schema schema) {

@@ -45,9 +45,9 @@ class DifferentialTest {
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void bothServersAgree() throws IOException, GeneralSecurityException, InterruptedException {
-String url = System.getProperty("differential.url");
-Path credentials = Path.of(System.getProperty("differential.credentials"));
-Server real = Server.at(url, credentials);
+        String url = System.getProperty("differential.url");
+        Path credentials = Path.of(System.getProperty("differential.credentials"));
+        Server real = Server.at(url, credentials);
         try (ServerInMemory server = new ServerInMemory()) {
             List<Sample> samples = Sample.all();
             for (Sample sample : samples) {
@@ -60,7 +60,8 @@ Server real = Server.at(url, credentials);
                 compare(sample, Objects.requireNonNull(sample.kindIn(server.kinds())), real, server::send);
                 Files.writeString(Path.of("target", "differential.txt"), report.toString());
             }
-Files.write(Path.of("target", "apiserver.jsonl"), ProtobufRecording.lines(url, credentials, server.kinds()));
+            Files.write(Path.of("target", "apiserver.jsonl"),
+                    ProtobufRecording.lines(url, credentials, server.kinds()));
         }
         Files.write(Path.of("target", "verdicts.jsonl"), recorded);
         System.out.println("seed " + seed + ": " + report.summary());

@@ -30,8 +30,6 @@ final class Mutator {
     private static final Pattern FIXED = Pattern.compile("/(apiVersion|kind|metadata/(uid|resourceVersion|managedFields"
             + "|creationTimestamp|deletionTimestamp|deletionGracePeriodSeconds|generation|selfLink|namespace))(/.*)?");
 
-    
-
     private final Map<String, List<JsonNode>> seen = new HashMap<>();
 
     /**

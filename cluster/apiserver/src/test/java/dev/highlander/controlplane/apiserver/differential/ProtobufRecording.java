@@ -19,7 +19,8 @@ import java.util.Objects;
 final class ProtobufRecording {
     private ProtobufRecording() {}
 
-    static List<String> lines(String url, Path credentials, Registry.Snapshot kinds) throws IOException, GeneralSecurityException, InterruptedException {
+    static List<String> lines(String url, Path credentials, Registry.Snapshot kinds)
+            throws IOException, GeneralSecurityException, InterruptedException {
         Server real = Server.at(url, credentials);
         String token = Files.readString(credentials.resolve("token")).strip();
         List<String> lines = new ArrayList<>();
@@ -30,9 +31,14 @@ final class ProtobufRecording {
                     continue;
                 }
                 // Managed fields would double the recording.
-                real.send("PATCH", sample.path(kind), "application/merge-patch+json", Json.bytes(RandomSchemas.parse("{metadata: {managedFields: [{}]}}")));
-                HttpRequest request = HttpRequest.newBuilder(URI.create(url + sample.path(kind))).header("Authorization", "Bearer " + token).header("Accept", "application/vnd.kubernetes.protobuf").build();
-                lines.add(Json.object().put("name", sample.id()).put("body", client.send(request, HttpResponse.BodyHandlers.ofByteArray()).body()).set("object", sample.stored(real, kind)).toString());
+                real.send("PATCH", sample.path(kind), "application/merge-patch+json",
+                        Json.bytes(RandomSchemas.parse("{metadata: {managedFields: [{}]}}")));
+                HttpRequest request = HttpRequest.newBuilder(URI.create(url + sample.path(kind)))
+                        .header("Authorization", "Bearer " + token)
+                        .header("Accept", "application/vnd.kubernetes.protobuf").build();
+                lines.add(Json.object().put("name", sample.id())
+                        .put("body", client.send(request, HttpResponse.BodyHandlers.ofByteArray()).body())
+                        .set("object", sample.stored(real, kind)).toString());
             }
         }
         return lines;

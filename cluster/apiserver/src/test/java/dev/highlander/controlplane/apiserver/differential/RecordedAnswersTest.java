@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
  */
 class RecordedAnswersTest {
     private static final String CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-    private static final Map<String, String> PATCHES = Map.of("PATCH", "merge-patch+json", "MERGE", "strategic-merge-patch+json", "APPLY", "apply-patch+yaml");
+    private static final Map<String, String> PATCHES = Map.of("PATCH", "merge-patch+json", "MERGE",
+            "strategic-merge-patch+json", "APPLY", "apply-patch+yaml");
     /** A default must satisfy its rules, so one dry run both compiles and evaluates a rule. */
     private static final String CRD_WITH_RULE = """
             {metadata: {name: samples.example.com}, spec: {group: example.com, scope: Cluster, names: {kind: Sample, plural: samples},
@@ -56,19 +57,24 @@ class RecordedAnswersTest {
 
     /** Returns the rows with this server's answers. */
     private static List<String> answered(List<String> rows, Server server) throws IOException {
-        send(server, "POST /api/v1/namespaces/default/serviceaccounts", "{metadata: {name: default}, automountServiceAccountToken: false}");
+        send(server, "POST /api/v1/namespaces/default/serviceaccounts",
+                "{metadata: {name: default}, automountServiceAccountToken: false}");
         List<String> answered = new ArrayList<>();
         for (String row : rows) {
             String[] cells = (row + " |  | ").split(" \\| ", -1);
-            answered.add(row.startsWith("#") ? row : answer(server, cells[2], cells[3], cells[4]) + row.substring(cells[0].length()));
+            answered.add(row.startsWith("#")
+                    ? row
+                    : answer(server, cells[2], cells[3], cells[4]) + row.substring(cells[0].length()));
         }
         return answered;
     }
 
     private static String answer(Server server, String request, String body, String pointer) throws IOException {
         Response response = switch (request) {
-            case "RULE" -> send(server, "POST " + CRDS + "?dryRun=All", CRD_WITH_RULE.replace("$RULE", TextNode.valueOf(body).toString()));
-            case "POD" -> send(server, "POST /api/v1/namespaces/default/pods?dryRun=All", "{metadata: {name: sample, labels: {app: a}}, spec: {" + body + "}}");
+            case "RULE" -> send(server, "POST " + CRDS + "?dryRun=All",
+                    CRD_WITH_RULE.replace("$RULE", TextNode.valueOf(body).toString()));
+            case "POD" -> send(server, "POST /api/v1/namespaces/default/pods?dryRun=All",
+                    "{metadata: {name: sample, labels: {app: a}}, spec: {" + body + "}}");
             default -> send(server, request, body);
         };
         if (response.status() >= 300) {
@@ -85,12 +91,15 @@ class RecordedAnswersTest {
         if (pointer.isEmpty()) {
             return request.equals("RULE") ? "true" : "accepted";
         }
-        return Json.mapper().writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED).writeValueAsString(response.body().at(pointer));
+        return Json.mapper().writer().with(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+                .writeValueAsString(response.body().at(pointer));
     }
 
     private static Response send(Server server, String request, String body) throws IOException {
         String[] words = request.split(" ", -1);
-        return server.send(PATCHES.containsKey(words[0]) ? "PATCH" : words[0], words[1] + (request.contains("?") ? "&" : "?") + "fieldManager=test&fieldValidation=Strict",
-                "application/" + PATCHES.getOrDefault(words[0], "json"), body.isEmpty() ? new byte[0] : Json.bytes(RandomSchemas.parse(body)));
+        return server.send(PATCHES.containsKey(words[0]) ? "PATCH" : words[0],
+                words[1] + (request.contains("?") ? "&" : "?") + "fieldManager=test&fieldValidation=Strict",
+                "application/" + PATCHES.getOrDefault(words[0], "json"),
+                body.isEmpty() ? new byte[0] : Json.bytes(RandomSchemas.parse(body)));
     }
 }

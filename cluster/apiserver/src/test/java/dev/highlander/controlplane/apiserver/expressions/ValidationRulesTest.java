@@ -99,7 +99,7 @@ class ValidationRulesTest {
         "cidr('10.0.0.0/8').containsIP('10.1.2.3') && !cidr('10.0.0.0/8').containsIP(ip('11.0.0.0'))",
         "cidr('10.1.0.0/8').masked() == cidr('10.0.0.0/8') && cidr('10.0.0.0/8').containsCIDR('10.2.0.0/16')",
         "cidr('::/64').prefixLength() == 64 && !isCIDR('10.0.0.0/33')", "sets.contains(self.tags, ['b'])",
-         "self.size in [4, 5]", "self.free == self.free"})
+        "self.size in [4, 5]", "self.free == self.free"})
     void whatIsTrueOfAnObjectIsNoProblem(String expression) {
         assertThat(lines(SPEC.formatted(rule(expression)), "{spec: " + SOME + "}", null)).isEmpty();
         assertThat(lines(SPEC.formatted(rule("!(" + expression + ")")), "{spec: " + SOME + "}", null)).hasSize(1);

@@ -40,7 +40,8 @@ class EarlierDataTest {
         ObjectNode created = send("POST", SETS, SET, 201).body();
 
         assertThat(created.path("spec").findValues("creationTimestamp")).isEmpty();
-        assertThat(Json.readObject(stored("statefulsets.apps", "default", "s").bytes()).path("spec").findValues("creationTimestamp")).hasSize(2).allMatch(JsonNode::isNull);
+        assertThat(Json.readObject(stored("statefulsets.apps", "default", "s").bytes()).path("spec")
+                .findValues("creationTimestamp")).hasSize(2).allMatch(JsonNode::isNull);
         assertThat(send("PATCH", SETS + "/s", SET, 200).body()).isEqualTo(created);
     }
 
@@ -53,17 +54,20 @@ class EarlierDataTest {
 
         assertThat(unchanged.body()).isEqualTo(created);
         assertThat(unchanged.warnings()).contains("hostnameOverride has no effect");
-        assertThat(send("PATCH", SETS + "/s", withField.replace("image: i", "image: j"), 200).body().findValuesAsText("hostnameOverride")).containsExactly("db");
+        assertThat(send("PATCH", SETS + "/s", withField.replace("image: i", "image: j"), 200).body()
+                .findValuesAsText("hostnameOverride")).containsExactly("db");
     }
 
     @Test
     void aPodWithLimitsButNoRequestsCanBeLabelled() throws IOException {
         String pods = "/api/v1/namespaces/default/pods";
         send("POST", "/api/v1/namespaces/default/serviceaccounts", "{metadata: {name: default}}", 201);
-        send("POST", pods, "{metadata: {name: p}, spec: {resources: {limits: {cpu: 1}}, containers: [{name: c, image: i}]}}", 201);
+        send("POST", pods,
+                "{metadata: {name: p}, spec: {resources: {limits: {cpu: 1}}, containers: [{name: c, image: i}]}}", 201);
         rewrite(stored("pods", "default", "p"), ",\"requests\":{\"cpu\":\"1\"}", "");
 
-        assertThat(send("PATCH", pods + "/p", "{metadata: {labels: {a: b}}}", 200).body().at("/spec/resources")).hasToString("{\"limits\":{\"cpu\":\"1\"}}");
+        assertThat(send("PATCH", pods + "/p", "{metadata: {labels: {a: b}}}", 200).body().at("/spec/resources"))
+                .hasToString("{\"limits\":{\"cpu\":\"1\"}}");
     }
 
     @Test
@@ -76,12 +80,15 @@ class EarlierDataTest {
         String changed = crd.replace("self == 7", lenient).replace("type: integer", "type: integer, minimum: 1");
         send("POST", CRDS, changed, 422);
         send("POST", CRDS, crd, 201);
-        rewrite(stored("customresourcedefinitions.apiextensions.k8s.io", "", "lamps.example.com"), "self == 7", lenient);
+        rewrite(stored("customresourcedefinitions.apiextensions.k8s.io", "", "lamps.example.com"), "self == 7",
+                lenient);
 
         send("PATCH", CRDS + "/lamps.example.com", changed, 200);
 
-        send("POST", "/apis/example.com/v1/lamps", "{apiVersion: example.com/v1, kind: Lamp, metadata: {name: a}, watts: 7}", 422);
-        send("POST", "/apis/example.com/v1/lamps", "{apiVersion: example.com/v1, kind: Lamp, metadata: {name: a}, watts: 9}", 201);
+        send("POST", "/apis/example.com/v1/lamps",
+                "{apiVersion: example.com/v1, kind: Lamp, metadata: {name: a}, watts: 7}", 422);
+        send("POST", "/apis/example.com/v1/lamps",
+                "{apiVersion: example.com/v1, kind: Lamp, metadata: {name: a}, watts: 9}", 201);
         send("PATCH", CRDS + "/lamps.example.com", changed.replace("9", "8"), 422);
     }
 
@@ -91,25 +98,30 @@ class EarlierDataTest {
                 {metadata: {name: p}, spec: {variables: [{name: v, expression: "string(7)"}], validations: [{expression: "variables.v == 'ab'"}],
                   matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [secrets]}]}}}""";
         String lenient = "object.metadata.name.reverse()";
-        String moved = policy.replace("string(7)", lenient).replace("variables: [", "variables: [{name: u, expression: '1'}, ");
+        String moved = policy.replace("string(7)", lenient).replace("variables: [",
+                "variables: [{name: u, expression: '1'}, ");
         send("POST", POLICIES, moved, 422);
         send("POST", POLICIES, policy, 201);
         rewrite(stored("validatingadmissionpolicies.admissionregistration.k8s.io", "", "p"), "string(7)", lenient);
 
         send("PATCH", POLICIES + "/p", moved, 200);
 
-        send("POST", POLICIES.replace("policies", "policybindings"), "{metadata: {name: p}, spec: {policyName: p, validationActions: [Deny]}}", 201);
+        send("POST", POLICIES.replace("policies", "policybindings"),
+                "{metadata: {name: p}, spec: {policyName: p, validationActions: [Deny]}}", 201);
         send("POST", "/api/v1/namespaces/default/secrets", "{metadata: {name: ab}}", 422);
         send("POST", "/api/v1/namespaces/default/secrets", "{metadata: {name: ba}}", 201);
     }
 
     @Test
     void anUnprunedFieldIsHiddenButNotRewritten() throws IOException {
-        send("POST", CRDS, """
-                {metadata: {name: disks.example.com}, spec: {group: example.com, scope: Cluster, names: {kind: Disk, plural: disks}, versions: [
-                  {name: v1, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {former: {type: string}}}}},
-                  {name: v2, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {latter: {type: string}}}}}]}}""", 201);
-        send("POST", "/apis/example.com/v2/disks", "{apiVersion: example.com/v2, kind: Disk, metadata: {name: a}, latter: x}", 201);
+        send("POST", CRDS,
+                """
+                        {metadata: {name: disks.example.com}, spec: {group: example.com, scope: Cluster, names: {kind: Disk, plural: disks}, versions: [
+                          {name: v1, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {former: {type: string}}}}},
+                          {name: v2, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {latter: {type: string}}}}}]}}""",
+                201);
+        send("POST", "/apis/example.com/v2/disks",
+                "{apiVersion: example.com/v2, kind: Disk, metadata: {name: a}, latter: x}", 201);
         rewrite(stored("disks.example.com", "", "a"), "latter", "former");
 
         assertThat(send("GET", "/apis/example.com/v1/disks/a", "{}", 200).body().has("former")).isFalse();
@@ -118,7 +130,9 @@ class EarlierDataTest {
     }
 
     private Response send(String method, String path, String yaml, int expected) throws IOException {
-        Response response = server.send(method, path, method.equals("PATCH") ? "application/merge-patch+json" : "application/json", Json.bytes(RawDocuments.yaml(yaml.getBytes(StandardCharsets.UTF_8))));
+        Response response = server.send(method, path,
+                method.equals("PATCH") ? "application/merge-patch+json" : "application/json",
+                Json.bytes(RawDocuments.yaml(yaml.getBytes(StandardCharsets.UTF_8))));
         assertThat(response.status()).as("%s", response.body()).isEqualTo(expected);
         return response;
     }
@@ -131,7 +145,9 @@ class EarlierDataTest {
     private void rewrite(Entry entry, String from, String to) {
         String text = new String(entry.bytes(), StandardCharsets.UTF_8);
         assertThat(text).contains(from);
-        SplitObject split = SplitObject.encode(Json.readObject(text.replace(from, to).getBytes(StandardCharsets.UTF_8)));
-        server.store().commit(Change.update(entry.key(), entry.modified(), new Document(split.head(), split.tail(), entry.document().index()))).join();
+        SplitObject split = SplitObject
+                .encode(Json.readObject(text.replace(from, to).getBytes(StandardCharsets.UTF_8)));
+        server.store().commit(Change.update(entry.key(), entry.modified(),
+                new Document(split.head(), split.tail(), entry.document().index()))).join();
     }
 }

@@ -30,7 +30,8 @@ class RecordedDocumentsTest {
     private static final String KINDS = "/dev/highlander/controlplane/apiserver/kinds/";
     private static final String AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     /** The hashes of the kinds that the recorded server stores in a beta version: CRDs, VolumeAttributesClass and the device kinds. We store the served version. */
-private static final List<String> KEPT_OTHERWISE = List.of("jfWCUB31mvA=", "Bl3MtjZ/n/s=", "weQRMT6DeYM=", "EJAWH5WrAYg=", "24m0okHrUtk=", "z6Bc9vgk6yE=");
+    private static final List<String> KEPT_OTHERWISE = List.of("jfWCUB31mvA=", "Bl3MtjZ/n/s=", "weQRMT6DeYM=",
+            "EJAWH5WrAYg=", "24m0okHrUtk=", "z6Bc9vgk6yE=");
     private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
     @TestFactory

@@ -64,10 +64,10 @@ public final class ServerInMemory implements AutoCloseable {
     }
 
     Store store() {
-return store;
-}
+        return store;
+    }
 
-/** The server's health checks. */
+    /** The server's health checks. */
     HealthChecks health() {
         return server.health();
     }

@@ -39,7 +39,8 @@ class ApiTablesTest {
                     .as("the installed server's version, which must match KubernetesVersion.MINOR")
                     .startsWith("v" + KubernetesVersion.RELEASE + ".");
             JsonNode definitions = served.definitions();
-            StructTables structs = new StructTables(new GoTypes(Path.of(System.getProperty("tables.program"))), definitions);
+            StructTables structs = new StructTables(new GoTypes(Path.of(System.getProperty("tables.program"))),
+                    definitions);
             update(TABLES.resolve("kinds/schema.json"), Json.object().set("definitions", definitions), 2);
             update(TABLES.resolve("kinds/paths.json"), served.paths(), 2);
             update(TABLES.resolve("kinds/discovery.json"), served.discovery(), 7);
@@ -70,7 +71,8 @@ class ApiTablesTest {
         if (value.isArray()) {
             value.forEach(item -> lines.add(inner + format(item, levels - 1, inner)));
         } else {
-            value.forEachEntry((key, item) -> lines.add(inner + TextNode.valueOf(key) + ": " + format(item, levels - 1, inner)));
+            value.forEachEntry(
+                    (key, item) -> lines.add(inner + TextNode.valueOf(key) + ": " + format(item, levels - 1, inner)));
         }
         String body = "\n" + String.join(",\n", lines) + "\n" + indent;
         return value.isArray() ? "[" + body + "]" : "{" + body + "}";

@@ -86,7 +86,8 @@ final class GoTypes {
     /** Finds a struct by its OpenAPI name, such as {@code io.k8s.api.core.v1.Pod}. */
     Type struct(String definition) {
         return Objects.requireNonNull(structs.get(definition),
-                "found no struct " + definition + " in the program; compare GoTypes with internal/abi of its Go version");
+                "found no struct " + definition
+                        + " in the program; compare GoTypes with internal/abi of its Go version");
     }
 
     private Section typeSection() {
@@ -165,7 +166,8 @@ final class GoTypes {
                 int field = follow(at + FIELDS_AT) + i * FIELD_SIZE;
                 ByteBuffer name = file.duplicate().position(follow(field));
                 boolean tagged = (name.get() & NAME_HAS_TAG) != 0;
-                fields.add(new Field(nextString(name), new Type(follow(field + Long.BYTES)), tagged ? nextString(name) : ""));
+                fields.add(new Field(nextString(name), new Type(follow(field + Long.BYTES)),
+                        tagged ? nextString(name) : ""));
             }
             return fields;
         }

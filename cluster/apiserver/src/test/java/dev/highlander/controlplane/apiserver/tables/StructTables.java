@@ -23,12 +23,15 @@ final class StructTables {
             "k8s.io.apimachinery.pkg.runtime.RawExtension");
 
     /**
- * Fields that Highlander's releases have stored in another shape than Go's. They keep it, because a stored pod template or an immutable
- * field would otherwise differ from its unchanged manifest.
- */
-private static final Map<String, String> RELEASED_SHAPES = Map.of("LocalObjectReference.name", "value", "GRPCAction.service", "value", "ProjectedVolumeSource.sources", "", "TypedLocalObjectReference.apiGroup", "pointer", "TypedObjectReference.apiGroup", "pointer", "AzureFilePersistentVolumeSource.secretNamespace", "pointer", "CSINodeDriver.topologyKeys", "", "ResourcePolicyRule.namespaces", "");
+    * Fields that Highlander's releases have stored in another shape than Go's. They keep it, because a stored pod template or an immutable
+    * field would otherwise differ from its unchanged manifest.
+    */
+    private static final Map<String, String> RELEASED_SHAPES = Map.of("LocalObjectReference.name", "value",
+            "GRPCAction.service", "value", "ProjectedVolumeSource.sources", "", "TypedLocalObjectReference.apiGroup",
+            "pointer", "TypedObjectReference.apiGroup", "pointer", "AzureFilePersistentVolumeSource.secretNamespace",
+            "pointer", "CSINodeDriver.topologyKeys", "", "ResourcePolicyRule.namespaces", "");
 
-private final GoTypes types;
+    private final GoTypes types;
     private final JsonNode definitions;
     private final Map<String, Map<Integer, String>> messages = new TreeMap<>(HAND_ENCODED);
 
@@ -51,8 +54,8 @@ private final GoTypes types;
 
     private static void addShapes(Type struct, Map<String, Set<String>> fieldsByShape) {
         String owner = struct.name().replaceFirst(".*\\.", "");
-for (Field field : struct.fields()) {
-String shape = RELEASED_SHAPES.getOrDefault(owner + "." + field.jsonName(), shape(field));
+        for (Field field : struct.fields()) {
+            String shape = RELEASED_SHAPES.getOrDefault(owner + "." + field.jsonName(), shape(field));
             if (field.isInline()) {
                 addShapes(field.type(), fieldsByShape);
             } else if (!shape.isEmpty()) {

@@ -99,12 +99,12 @@ final class PodMetrics {
     static Map<String, Long> requests(List<Pod> pods, String resource, String container) throws UnavailableException {
         Map<String, Long> requests = new HashMap<>();
         for (Pod pod : pods) {
-ResourceRequirements own = pod.getSpec().getResources();
-Quantity ofPod = own == null ? null : own.getRequests().get(resource);
-if (container.isEmpty() && ofPod != null) {
-requests.put(pod.getMetadata().getName(), milli(ofPod));
-continue;
-}
+            ResourceRequirements own = pod.getSpec().getResources();
+            Quantity ofPod = own == null ? null : own.getRequests().get(resource);
+            if (container.isEmpty() && ofPod != null) {
+                requests.put(pod.getMetadata().getName(), milli(ofPod));
+                continue;
+            }
             long sum = 0;
             for (Container one : pod.getSpec().getContainers()) {
                 if (container.isEmpty() || container.equals(one.getName())) {

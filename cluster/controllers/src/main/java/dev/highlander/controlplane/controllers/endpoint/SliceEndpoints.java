@@ -85,7 +85,7 @@ record SliceEndpoints(Map<SliceShape, List<Endpoint>> byShape, boolean nodeUnkno
     /** Returns a hint for the endpoint's own zone if trafficDistribution is PreferSameZone, or its older name. */
     private static @Nullable EndpointHints hints(Service service, @Nullable String zone) {
         String distribution = service.getSpec().getTrafficDistribution();
-return zone != null && ("PreferSameZone".equals(distribution) || "PreferClose".equals(distribution))
+        return zone != null && ("PreferSameZone".equals(distribution) || "PreferClose".equals(distribution))
                 ? new EndpointHintsBuilder().addNewForZone().withName(zone).endForZone().build()
                 : null;
     }

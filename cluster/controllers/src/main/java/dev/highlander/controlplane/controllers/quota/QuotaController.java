@@ -137,8 +137,8 @@ public final class QuotaController implements ControlLoop {
         add(Pod.class, namespace, pod -> scopes.match(pod) ? Usage.of(pod, now) : Map.of(), sum);
         if (scopes.none()) {
             add(Service.class, namespace, Usage::of, sum);
-            }
-add(PersistentVolumeClaim.class, namespace, claim -> scopes.match(claim) ? Usage.of(claim) : Map.of(), sum);
+        }
+        add(PersistentVolumeClaim.class, namespace, claim -> scopes.match(claim) ? Usage.of(claim) : Map.of(), sum);
         Map<String, Quantity> used = new HashMap<>();
         for (String resource : bounded) {
             Quantity amount = isAdded(resource)

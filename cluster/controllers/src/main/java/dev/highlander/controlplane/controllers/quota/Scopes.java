@@ -46,20 +46,21 @@ record Scopes(List<ScopedResourceSelectorRequirement> all) {
     }
 
     boolean match(PersistentVolumeClaim claim) {
-return all.stream().allMatch(scope -> scope.getScopeName().equals("VolumeAttributesClass") && selects(scope, claim.getSpec().getVolumeAttributesClassName()));
-}
+        return all.stream().allMatch(scope -> scope.getScopeName().equals("VolumeAttributesClass")
+                && selects(scope, claim.getSpec().getVolumeAttributesClassName()));
+    }
 
-private static boolean selects(ScopedResourceSelectorRequirement scope, @Nullable String className) {
-String name = requireNonNullElse(className, "");
-return switch (scope.getOperator()) {
-case "In" -> scope.getValues().contains(name);
-case "NotIn" -> !scope.getValues().contains(name);
-case "DoesNotExist" -> name.isEmpty();
-default -> !name.isEmpty();
-};
-}
+    private static boolean selects(ScopedResourceSelectorRequirement scope, @Nullable String className) {
+        String name = requireNonNullElse(className, "");
+        return switch (scope.getOperator()) {
+            case "In" -> scope.getValues().contains(name);
+            case "NotIn" -> !scope.getValues().contains(name);
+            case "DoesNotExist" -> name.isEmpty();
+            default -> !name.isEmpty();
+        };
+    }
 
-private static boolean holds(ScopedResourceSelectorRequirement scope, PodSpec spec) {
+    private static boolean holds(ScopedResourceSelectorRequirement scope, PodSpec spec) {
         return switch (scope.getScopeName()) {
             case "Terminating" -> spec.getActiveDeadlineSeconds() != null;
             case "NotTerminating" -> spec.getActiveDeadlineSeconds() == null;
@@ -72,9 +73,10 @@ private static boolean holds(ScopedResourceSelectorRequirement scope, PodSpec sp
     }
 
     private static boolean isBestEffort(PodSpec spec) {
-if (spec.getResources() != null && (asks(spec.getResources().getRequests()) || asks(spec.getResources().getLimits()))) {
-return false;
-}
+        if (spec.getResources() != null
+                && (asks(spec.getResources().getRequests()) || asks(spec.getResources().getLimits()))) {
+            return false;
+        }
         return Stream.of(spec.getContainers(), requireNonNullElse(spec.getInitContainers(), List.<Container>of()))
                 .flatMap(List::stream).map(Container::getResources).noneMatch(resources -> resources != null
                         && (asks(resources.getRequests()) || asks(resources.getLimits())));

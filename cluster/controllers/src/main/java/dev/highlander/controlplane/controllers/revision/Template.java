@@ -45,7 +45,7 @@ public record Template(ObjectNode data) {
     }
 
     /** Revisions from before Kubernetes 1.34 have a null {@code creationTimestamp}, and still stand for the same template. */
-private static ObjectNode withoutCreationTimes(ObjectNode data) {
+    private static ObjectNode withoutCreationTimes(ObjectNode data) {
         metadata(data).stream().filter(metadata -> metadata.path("creationTimestamp").isNull())
                 .forEach(metadata -> metadata.remove("creationTimestamp"));
         return data;

@@ -47,13 +47,13 @@ class TemplateTest {
         assertThat(Template.held(template.stored())).isEqualTo(template);
     }
 
-@Test
-void aRevisionWithANullCreationTimestampHoldsTheSameTemplate() {
-Template template = Template.of(template("i:1"));
-JsonNode earlier = template.stored();
-earlier.withObject("/spec/template/metadata").putNull("creationTimestamp");
-assertThat(Template.held(earlier)).isEqualTo(template);
-}
+    @Test
+    void aRevisionWithANullCreationTimestampHoldsTheSameTemplate() {
+        Template template = Template.of(template("i:1"));
+        JsonNode earlier = template.stored();
+        earlier.withObject("/spec/template/metadata").putNull("creationTimestamp");
+        assertThat(Template.held(earlier)).isEqualTo(template);
+    }
 
     @Test
     void theHashFollowsTheContentAndTheCollisions() {

@@ -80,8 +80,10 @@ public record PodFields(Pod pod, String address, String machine, Map<String, Qua
             return request == null ? BigDecimal.ZERO : number(request);
         }
         ResourceRequirements ofPod = pod.getSpec().getResources();
-Map<String, Quantity> defaults = ofPod != null && ofPod.getLimits().containsKey(name) ? ofPod.getLimits() : allocatable;
-Quantity limit = limits.getOrDefault(name, defaults.get(name));
+        Map<String, Quantity> defaults = ofPod != null && ofPod.getLimits().containsKey(name)
+                ? ofPod.getLimits()
+                : allocatable;
+        Quantity limit = limits.getOrDefault(name, defaults.get(name));
         return limit == null ? BigDecimal.ZERO : number(limit);
     }
 

@@ -110,7 +110,7 @@ final class PodConditions {
                 .orElseGet(() -> PodStatuses.time(view.now()));
         PodCondition condition = new PodCondition();
         condition.setType(type);
-condition.setObservedGeneration(view.pod().getMetadata().getGeneration());
+        condition.setObservedGeneration(view.pod().getMetadata().getGeneration());
         condition.setStatus(status);
         condition.setReason(verdict.reason());
         condition.setMessage(verdict.message());

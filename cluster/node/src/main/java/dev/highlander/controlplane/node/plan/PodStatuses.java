@@ -38,7 +38,7 @@ final class PodStatuses {
         String phase = phase();
         PodStatus status = copyOfLastReported();
         status.setPhase(phase);
-status.setObservedGeneration(view.pod().getMetadata().getGeneration());
+        status.setObservedGeneration(view.pod().getMetadata().getGeneration());
         status.setStartTime(before.getStartTime() == null ? time(view.startTime()) : before.getStartTime());
         status.setHostIP(view.address());
         status.setHostIPs(List.of(new HostIP(view.address())));

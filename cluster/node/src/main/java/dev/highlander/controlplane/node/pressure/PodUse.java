@@ -28,8 +28,9 @@ public record PodUse(Pod pod, Map<String, Long> containers, Map<String, Long> vo
     /** Returns usage minus requests. */
     long excess(Signal signal) {
         ResourceRequirements own = pod.getSpec().getResources();
-long ofContainers = pod.getSpec().getContainers().stream().mapToLong(container -> requested(container, signal)).sum();
-return total() - Math.max(ofContainers, own == null ? 0 : bytes(own.getRequests(), signal));
+        long ofContainers = pod.getSpec().getContainers().stream().mapToLong(container -> requested(container, signal))
+                .sum();
+        return total() - Math.max(ofContainers, own == null ? 0 : bytes(own.getRequests(), signal));
     }
 
     int priority() {

@@ -47,7 +47,7 @@ public final class Prober implements AutoCloseable {
     private final ContainerRuntime runtime;
     private final String address;
     private final String userAgent;
-private final HttpClient http;
+    private final HttpClient http;
 
     /**
      * Creates a prober.
@@ -56,12 +56,12 @@ private final HttpClient http;
      * @param address the default host for pods without their own IP
      */
     public Prober(ContainerRuntime runtime, String address) {
-this(runtime, address, "unknown");
-}
+        this(runtime, address, "unknown");
+    }
 
-/** Creates a prober whose user agent has the major and minor number of a kubelet version. */
-public Prober(ContainerRuntime runtime, String address, String kubeletVersion) {
-this.userAgent = "kube-probe/" + kubeletVersion.replaceFirst("^v(\\d+\\.\\d+).*", "$1");
+    /** Creates a prober whose user agent has the major and minor number of a kubelet version. */
+    public Prober(ContainerRuntime runtime, String address, String kubeletVersion) {
+        this.userAgent = "kube-probe/" + kubeletVersion.replaceFirst("^v(\\d+\\.\\d+).*", "$1");
         this.runtime = runtime;
         this.address = address;
         this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)

@@ -65,9 +65,11 @@ class GrpcHealthCheckTest {
     @Test
     void aServerThatNeverRespondsTimesOut() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(GrpcHealthCheck.call("kube-probe", "127.0.0.1", silent.getLocalPort(), "", Duration.ofSeconds(1))).isEqualTo(
-                    ProbeResult.bad("timeout: health rpc to 127.0.0.1:" + silent.getLocalPort()
-                            + " did not complete within 1s"));
+            assertThat(
+                    GrpcHealthCheck.call("kube-probe", "127.0.0.1", silent.getLocalPort(), "", Duration.ofSeconds(1)))
+                    .isEqualTo(
+                            ProbeResult.bad("timeout: health rpc to 127.0.0.1:" + silent.getLocalPort()
+                                    + " did not complete within 1s"));
         }
     }
 

@@ -46,16 +46,17 @@ final class PodResources {
             }
         }
         return withOwnRequests(spec, running.max(starting)).plus(Resources.of(spec.getOverhead()));
-}
+    }
 
-/** What the pod itself requests of a resource replaces what its containers request. */
-private static Resources withOwnRequests(PodSpec spec, Resources containers) {
-if (spec.getResources() == null) {
-return containers;
-}
-Resources own = Resources.of(spec.getResources().getRequests());
-return own.max(new Resources(own.milliCpu() > 0 ? 0 : containers.milliCpu(), own.memory() > 0 ? 0 : containers.memory(), containers.ephemeralStorage(), containers.extended()));
-}
+    /** What the pod itself requests of a resource replaces what its containers request. */
+    private static Resources withOwnRequests(PodSpec spec, Resources containers) {
+        if (spec.getResources() == null) {
+            return containers;
+        }
+        Resources own = Resources.of(spec.getResources().getRequests());
+        return own.max(new Resources(own.milliCpu() > 0 ? 0 : containers.milliCpu(),
+                own.memory() > 0 ? 0 : containers.memory(), containers.ephemeralStorage(), containers.extended()));
+    }
 
     private static Resources request(Container container, boolean assume) {
         Resources asked = container.getResources() == null

@@ -68,21 +68,22 @@ final class CrdRules {
             Problems structure = new Problems();
             new StructuralRules(schemas, structure).check(schema, path);
             if (structure.isEmpty()) {
-                ValidationRules.check(StructuralSchemas.compile(schema, false, schemas), expressions(old), path, problems);
-}
-}
-}
+                ValidationRules.check(StructuralSchemas.compile(schema, false, schemas), expressions(old), path,
+                        problems);
+            }
+        }
+    }
 
-private static Set<String> expressions(@Nullable ObjectNode definition) {
-Set<String> expressions = new HashSet<>();
-if (definition != null) {
-for (JsonNode rules : definition.findValues("x-kubernetes-validations")) {
-expressions.addAll(rules.findValuesAsText("rule"));
-expressions.addAll(rules.findValuesAsText("messageExpression"));
-}
-}
-return expressions;
-}
+    private static Set<String> expressions(@Nullable ObjectNode definition) {
+        Set<String> expressions = new HashSet<>();
+        if (definition != null) {
+            for (JsonNode rules : definition.findValues("x-kubernetes-validations")) {
+                expressions.addAll(rules.findValuesAsText("rule"));
+                expressions.addAll(rules.findValuesAsText("messageExpression"));
+            }
+        }
+        return expressions;
+    }
 
     private void name() {
         String wanted = spec.path("names").path("plural").asText("") + "." + spec.path("group").asText("");

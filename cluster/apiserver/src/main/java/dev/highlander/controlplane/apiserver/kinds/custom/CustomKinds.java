@@ -73,9 +73,11 @@ public final class CustomKinds {
         String group = spec.path("group").asText();
         List<JsonNode> versions = new ArrayList<>();
         Map<String, Schema> schemas = new HashMap<>();
-String stored = "";
+        String stored = "";
         for (JsonNode version : spec.path("versions")) {
-schemas.put(group + "/" + version.path("name").asText(), StructuralSchemas.compile(version.path("schema").get("openAPIV3Schema"), spec.path("preserveUnknownFields").asBoolean(), builtIn));
+            schemas.put(group + "/" + version.path("name").asText(),
+                    StructuralSchemas.compile(version.path("schema").get("openAPIV3Schema"),
+                            spec.path("preserveUnknownFields").asBoolean(), builtIn));
             if (version.path("storage").asBoolean()) {
                 stored = version.path("name").asText();
             }
@@ -84,8 +86,9 @@ schemas.put(group + "/" + version.path("name").asText(), StructuralSchemas.compi
             }
         }
         versions.sort((one, other) -> VersionOrder.compare(one.path("name").asText(), other.path("name").asText()));
-        CustomStorage storage = new CustomStorage(definition, new GroupVersion(group, stored), schemas, converters.apply(definition));
-return versions.stream().map(version -> kind(spec, version, storage)).toList();
+        CustomStorage storage = new CustomStorage(definition, new GroupVersion(group, stored), schemas,
+                converters.apply(definition));
+        return versions.stream().map(version -> kind(spec, version, storage)).toList();
     }
 
     private Kind kind(JsonNode spec, JsonNode version, CustomStorage storage) {

@@ -41,7 +41,9 @@ final class CustomStorage {
     }
 
     Storage of(GroupVersion served) {
-        return servedAsStored ? Storage.same(collection, stored) : new Storage(collection, stored, this::toStorage, new FromStorage(served));
+        return servedAsStored
+                ? Storage.same(collection, stored)
+                : new Storage(collection, stored, this::toStorage, new FromStorage(served));
     }
 
     private ObjectNode toStorage(ObjectNode object) {

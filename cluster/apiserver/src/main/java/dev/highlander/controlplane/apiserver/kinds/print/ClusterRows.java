@@ -100,21 +100,24 @@ final class ClusterRows {
     }
 
     static void volumeAttributesClass(ObjectNode attributes, Instant now, Cells cells) {
-cells.add(CellText.name(attributes)).add(Tree.text(attributes, "driverName")).add(CellText.age(attributes, now));
-}
+        cells.add(CellText.name(attributes)).add(Tree.text(attributes, "driverName"))
+                .add(CellText.age(attributes, now));
+    }
 
-static void resourceClaim(ObjectNode claim, Instant now, Cells cells) {
-JsonNode status = claim.path("status");
-String allocated = status.has("reservedFor") ? "allocated,reserved" : "allocated";
-cells.add(CellText.name(claim)).add(status.has("allocation") ? allocated : "pending").add(CellText.age(claim, now));
-}
+    static void resourceClaim(ObjectNode claim, Instant now, Cells cells) {
+        JsonNode status = claim.path("status");
+        String allocated = status.has("reservedFor") ? "allocated,reserved" : "allocated";
+        cells.add(CellText.name(claim)).add(status.has("allocation") ? allocated : "pending")
+                .add(CellText.age(claim, now));
+    }
 
-static void resourceSlice(ObjectNode slice, Instant now, Cells cells) {
-JsonNode spec = slice.path("spec");
-cells.add(CellText.name(slice)).add(Tree.text(spec, "nodeName")).add(Tree.text(spec, "driver")).add(Tree.text(spec.path("pool"), "name")).add(CellText.age(slice, now));
-}
+    static void resourceSlice(ObjectNode slice, Instant now, Cells cells) {
+        JsonNode spec = slice.path("spec");
+        cells.add(CellText.name(slice)).add(Tree.text(spec, "nodeName")).add(Tree.text(spec, "driver"))
+                .add(Tree.text(spec.path("pool"), "name")).add(CellText.age(slice, now));
+    }
 
-static void webhooks(ObjectNode configuration, Instant now, Cells cells) {
+    static void webhooks(ObjectNode configuration, Instant now, Cells cells) {
         cells.add(CellText.name(configuration))
                 .add(Tree.list(configuration, "webhooks").size())
                 .add(CellText.age(configuration, now));

@@ -132,7 +132,7 @@ final class CoreRows {
         cells.add(CellText.name(quota))
                 .add(String.join(", ", requests))
                 .add(String.join(", ", limits))
-.add(CellText.age(quota, now));
+                .add(CellText.age(quota, now));
     }
 
     static void componentStatus(ObjectNode component, Instant now, Cells cells) {

@@ -80,17 +80,20 @@ final class NetworkRows {
     }
 
     static void serviceCidr(ObjectNode range, Instant now, Cells cells) {
-cells.add(CellText.name(range)).add(CellText.join(Tree.list(range.path("spec"), "cidrs"), ",", JsonNode::asText)).add(CellText.age(range, now));
-}
+        cells.add(CellText.name(range))
+                .add(CellText.join(Tree.list(range.path("spec"), "cidrs"), ",", JsonNode::asText))
+                .add(CellText.age(range, now));
+    }
 
-static void ipAddress(ObjectNode address, Instant now, Cells cells) {
-JsonNode parent = address.at("/spec/parentRef");
-String group = parent.has("group") ? "." + Tree.text(parent, "group") : "";
-String namespace = parent.has("namespace") ? "/" + Tree.text(parent, "namespace") : "";
-cells.add(CellText.name(address)).add(Tree.text(parent, "resource") + group + namespace + "/" + Tree.text(parent, "name"));
-}
+    static void ipAddress(ObjectNode address, Instant now, Cells cells) {
+        JsonNode parent = address.at("/spec/parentRef");
+        String group = parent.has("group") ? "." + Tree.text(parent, "group") : "";
+        String namespace = parent.has("namespace") ? "/" + Tree.text(parent, "namespace") : "";
+        cells.add(CellText.name(address))
+                .add(Tree.text(parent, "resource") + group + namespace + "/" + Tree.text(parent, "name"));
+    }
 
-static void ingressClass(ObjectNode ingressClass, Instant now, Cells cells) {
+    static void ingressClass(ObjectNode ingressClass, Instant now, Cells cells) {
         ObjectNode spec = Tree.view(ingressClass, "spec");
         ObjectNode parameters = Tree.object(spec, "parameters");
         String text = CellText.NONE;

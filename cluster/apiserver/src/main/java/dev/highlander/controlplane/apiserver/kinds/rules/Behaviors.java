@@ -56,8 +56,8 @@ public final class Behaviors {
         add(all, AUTOSCALING + "v2.HorizontalPodAutoscalerBehavior", WorkloadDefaults::autoscalerBehavior);
         add(all, "io.k8s.api.networking.v1.NetworkPolicySpec", OtherDefaults::networkPolicySpec);
         add(all, "io.k8s.api.resource.v1.ExactDeviceRequest", OtherDefaults::deviceRequest);
-add(all, "io.k8s.api.resource.v1.DeviceSubRequest", OtherDefaults::deviceRequest);
-add(all, RBAC + "Subject", OtherDefaults::subject);
+        add(all, "io.k8s.api.resource.v1.DeviceSubRequest", OtherDefaults::deviceRequest);
+        add(all, RBAC + "Subject", OtherDefaults::subject);
         add(all, RBAC + "RoleRef", reference -> Tree.orTextIfEmpty(reference, "apiGroup", "rbac.authorization.k8s.io"));
         add(all, "io.k8s.api.flowcontrol.v1.FlowSchemaSpec",
                 spec -> Tree.orNumberIfZero(spec, "matchingPrecedence", 1000));

@@ -84,16 +84,16 @@ final class Check {
     }
 
     /** Requires each list item to have a DNS label of its own as its {@code name}. */
-static void uniqueNames(JsonNode object, String field, FieldPath path, Problems problems) {
-Set<String> seen = new HashSet<>();
-each(object, field, path, (item, at) -> {
-if (format(item, "name", at, problems, NameFormats::dnsLabel) && !seen.add(Tree.text(item, "name"))) {
-problems.duplicate(at.field("name"), item.path("name"));
-}
-});
-}
+    static void uniqueNames(JsonNode object, String field, FieldPath path, Problems problems) {
+        Set<String> seen = new HashSet<>();
+        each(object, field, path, (item, at) -> {
+            if (format(item, "name", at, problems, NameFormats::dnsLabel) && !seen.add(Tree.text(item, "name"))) {
+                problems.duplicate(at.field("name"), item.path("name"));
+            }
+        });
+    }
 
-/** Requires a non-empty list, in which {@code *} may appear only on its own. */
+    /** Requires a non-empty list, in which {@code *} may appear only on its own. */
     static void wildcardAlone(JsonNode object, String field, FieldPath path, Problems problems) {
         List<String> items = Tree.texts(object, field);
         notEmpty(object, field, path, problems);

@@ -42,7 +42,7 @@ final class ContainerRules {
             common(container, volumes, here, problems);
             unique(names, Tree.text(container, "name"), here, problems);
             ProbeRules.all(container, here, problems);
-            }
+        }
         hostPorts(containers, 0, containers.size(), path, problems);
     }
 
@@ -117,9 +117,9 @@ final class ContainerRules {
     static void inPod(ObjectNode spec, List<String> volumes, FieldPath path, Problems problems) {
         long grace = Tree.number(spec, "terminationGracePeriodSeconds");
         each(spec, path, (container, here) -> {
-PodLevelResources.checkClaimsOf(container, spec, here, problems);
-SecurityRules.userNamespace(container, spec, here, problems);
-resizePolicy(container, spec, here, problems);
+            PodLevelResources.checkClaimsOf(container, spec, here, problems);
+            SecurityRules.userNamespace(container, spec, here, problems);
+            resizePolicy(container, spec, here, problems);
             Check.each(container, "volumeDevices", here,
                     (device, at) -> device(device, container, spec, volumes, at, problems));
             Tree.view(container, "lifecycle").forEachEntry((hook, handler) -> {
@@ -134,18 +134,21 @@ resizePolicy(container, spec, here, problems);
     }
 
     private static void resizePolicy(JsonNode container, ObjectNode spec, FieldPath path, Problems problems) {
-List<String> resources = new ArrayList<>(0);
-Check.each(container, "resizePolicy", path, (policy, at) -> {
-if (resources.contains(Tree.text(policy, "resourceName"))) {
-problems.duplicate(at, policy.path("resourceName"));
-}
-resources.add(Tree.text(policy, "resourceName"));
-Check.oneOf(policy, "resourceName", at, problems, List.of("cpu", "memory"));
-Check.oneOf(policy, "restartPolicy", at, problems, Tree.text(spec, "restartPolicy").equals("Never") ? List.of("NotRequired") : List.of("NotRequired", "RestartContainer"));
-});
-}
+        List<String> resources = new ArrayList<>(0);
+        Check.each(container, "resizePolicy", path, (policy, at) -> {
+            if (resources.contains(Tree.text(policy, "resourceName"))) {
+                problems.duplicate(at, policy.path("resourceName"));
+            }
+            resources.add(Tree.text(policy, "resourceName"));
+            Check.oneOf(policy, "resourceName", at, problems, List.of("cpu", "memory"));
+            Check.oneOf(policy, "restartPolicy", at, problems,
+                    Tree.text(spec, "restartPolicy").equals("Never")
+                            ? List.of("NotRequired")
+                            : List.of("NotRequired", "RestartContainer"));
+        });
+    }
 
-private static void device(JsonNode device, JsonNode container, ObjectNode spec, List<String> volumes,
+    private static void device(JsonNode device, JsonNode container, ObjectNode spec, List<String> volumes,
             FieldPath path,
             Problems problems) {
         String name = Tree.text(device, "name");

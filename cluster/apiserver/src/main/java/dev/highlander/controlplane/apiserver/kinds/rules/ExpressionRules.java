@@ -112,7 +112,7 @@ final class ExpressionRules {
             problems.invalid(path.field("message"), message, "message must be non-empty if specified");
         } else if (message.strip().contains("\n")) {
             problems.invalid(path.field("message"), message, "message must not contain line breaks");
-        } 
+        }
         Check.oneOfIfGiven(validation, "reason", path, problems, REASONS);
     }
 

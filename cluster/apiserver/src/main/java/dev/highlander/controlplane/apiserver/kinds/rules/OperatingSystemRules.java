@@ -16,7 +16,8 @@ final class OperatingSystemRules {
     private static final List<String> LINUX_IN_CONTEXT = List.of("appArmorProfile", "seLinuxOptions", "seccompProfile",
             "fsGroup", "fsGroupChangePolicy", "sysctls", "runAsUser", "runAsGroup", "supplementalGroups",
             "capabilities",
-            "readOnlyRootFilesystem", "privileged", "allowPrivilegeEscalation", "procMount", "supplementalGroupsPolicy", "seLinuxChangePolicy");
+            "readOnlyRootFilesystem", "privileged", "allowPrivilegeEscalation", "procMount", "supplementalGroupsPolicy",
+            "seLinuxChangePolicy");
     private static final Pattern WINDOWS_USER = Pattern.compile(
             "(?:[^\\\\\\p{Cntrl}]{1,255}\\\\)?(?![. ]+$)[^\"/\\\\:;|=,+*?<>@\\[\\]\\p{Cntrl}]{1,104}");
     private static final String NOT_ON_WINDOWS = "cannot be set for a windows pod";

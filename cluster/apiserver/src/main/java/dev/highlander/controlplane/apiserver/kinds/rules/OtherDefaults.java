@@ -23,10 +23,10 @@ final class OtherDefaults {
         }
     }
 
-static void deviceRequest(ObjectNode request) {
-Tree.orTextIfEmpty(request, "allocationMode", "ExactCount");
-if (Tree.text(request, "allocationMode").equals("ExactCount")) {
-Tree.orNumberIfZero(request, "count", 1);
-}
-}
+    static void deviceRequest(ObjectNode request) {
+        Tree.orTextIfEmpty(request, "allocationMode", "ExactCount");
+        if (Tree.text(request, "allocationMode").equals("ExactCount")) {
+            Tree.orNumberIfZero(request, "count", 1);
+        }
+    }
 }

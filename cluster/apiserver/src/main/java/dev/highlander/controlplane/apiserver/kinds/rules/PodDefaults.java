@@ -59,6 +59,15 @@ final class PodDefaults {
     }
 
     static void volume(ObjectNode volume) {
+        // Kubernetes drops these two feature-gated sources, so they do not conflict with another one.
+if (volume.size() > 2) {
+            volume.remove("image");
+        }
+        for (JsonNode source : volume.path("projected").path("sources")) {
+            if (source instanceof ObjectNode projection && projection.size() > 1) {
+                projection.remove("clusterTrustBundle");
+            }
+        }
         ObjectNode image = Tree.object(volume, "image");
         if (image != null && Tree.text(image, "pullPolicy").isEmpty()) {
             image.put("pullPolicy", pullPolicy(Tree.text(image, "reference")));

@@ -48,20 +48,23 @@ final class PodLevelResources {
         for (String side : List.of("limits", "requests")) {
             resources.path(side).fieldNames().forEachRemaining(name -> {
                 if (!RESOURCES.contains(name) && !name.startsWith("hugepages-")) {
-                    problems.notSupported(here.field(side).key(name), TextNode.valueOf(name), List.of("cpu", "hugepages-", "memory"));
+                    problems.notSupported(here.field(side).key(name), TextNode.valueOf(name),
+                            List.of("cpu", "hugepages-", "memory"));
                 }
             });
         }
         resources.path("requests").forEachEntry((name, request) -> {
             Quantity together = containerRequests(spec, name);
             if (together.compareTo(amount(spec, "requests", name)) > 0) {
-                problems.invalid(here.field("requests").key(name), request, "must be greater than or equal to aggregate container requests of " + together);
+                problems.invalid(here.field("requests").key(name), request,
+                        "must be greater than or equal to aggregate container requests of " + together);
             }
         });
         resources.path("limits").forEachEntry((name, limit) -> Check.each(spec, "containers", here, (container, at) -> {
             Quantity own = amount(container, "limits", name);
             if (own.compareTo(amount(spec, "limits", name)) > 0) {
-                problems.invalid(at.key(name).field("limits"), own.toString(), "must be less than or equal to pod limits of " + limit.asText());
+                problems.invalid(at.key(name).field("limits"), own.toString(),
+                        "must be less than or equal to pod limits of " + limit.asText());
             }
         }));
     }
@@ -70,7 +73,8 @@ final class PodLevelResources {
         Check.uniqueNames(spec, "resourceClaims", path, problems);
         Check.each(spec, "resourceClaims", path, (claim, at) -> {
             if (claim.has("resourceClaimName") == claim.has("resourceClaimTemplateName")) {
-                problems.invalid(at, claim, "must specify exactly one of: `resourceClaimName`, `resourceClaimTemplateName`");
+                problems.invalid(at, claim,
+                        "must specify exactly one of: `resourceClaimName`, `resourceClaimTemplateName`");
             }
             Check.formatIfPresent(claim, "resourceClaimName", at, problems, NameFormats::dnsSubdomain);
             Check.formatIfPresent(claim, "resourceClaimTemplateName", at, problems, NameFormats::dnsSubdomain);

@@ -73,8 +73,8 @@ final class PodSpecRules {
         namesAndNumbers(spec, path, problems);
         ContainerRules.inPod(spec, volumes, path, problems);
         PodLevelResources.check(spec, path, problems);
-PodLevelResources.checkClaims(spec, path, problems);
-OperatingSystemRules.check(spec, path, problems);
+        PodLevelResources.checkClaims(spec, path, problems);
+        OperatingSystemRules.check(spec, path, problems);
         ResourceRules.overhead(Tree.view(spec, "overhead"), path.field("overhead"), problems);
     }
 
@@ -134,9 +134,10 @@ OperatingSystemRules.check(spec, path, problems);
             String search = searches.get(i).asText();
             String domain = search.endsWith(".") ? search.substring(0, search.length() - 1) : search;
             if (!search.equals(".")) {
-// A label may have underscores at its start and within, as in _sip._tcp.
-Check.format(domain, path.field("searches").index(i), problems, name -> NameFormats.dnsSubdomain(name.replaceAll("(^|\\.)_(?=[a-z0-9])", "$1a").replace('_', '-')));
-}
+                // A label may have underscores at its start and within, as in _sip._tcp.
+                Check.format(domain, path.field("searches").index(i), problems, name -> NameFormats
+                        .dnsSubdomain(name.replaceAll("(^|\\.)_(?=[a-z0-9])", "$1a").replace('_', '-')));
+            }
         }
         ArrayNode options = Tree.list(config, "options");
         for (int i = 0; i < options.size(); i++) {

@@ -20,7 +20,7 @@ final class PodStrategy implements Strategy {
     public void prepareForCreate(ObjectNode created) {
         ObjectNode spec = Tree.make(created, "spec");
         graceOfAtLeastOne(spec);
-PodLevelResources.fillRequests(spec);
+        PodLevelResources.fillRequests(spec);
         SchedulingRules.applyLabelKeys(created);
         PodAnnotationRules.mirrorAppArmor(created);
         ObjectNode status = created.putObject("status");
@@ -38,7 +38,7 @@ PodLevelResources.fillRequests(spec);
     @Override
     public void prepareForUpdate(ObjectNode updated, ObjectNode old) {
         ObjectNode before = Tree.view(old, "spec");
-PodLevelResources.keepRequests(Tree.make(updated, "spec"), before);
+        PodLevelResources.keepRequests(Tree.make(updated, "spec"), before);
         if (Tree.number(before, "terminationGracePeriodSeconds") < 0) {
             graceOfAtLeastOne(Tree.make(updated, "spec"));
         }
@@ -55,10 +55,10 @@ PodLevelResources.keepRequests(Tree.make(updated, "spec"), before);
         }
         ObjectNode status = Tree.make(updated, "status");
         if (!status.has("observedGeneration") && old.path("status").has("observedGeneration")) {
-// An older client drops the field that it does not know.
-status.set("observedGeneration", old.path("status").path("observedGeneration"));
-}
-Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosClass"));
+            // An older client drops the field that it does not know.
+            status.set("observedGeneration", old.path("status").path("observedGeneration"));
+        }
+        Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosClass"));
         if (Tree.text(status, "qosClass").isEmpty()) {
             status.remove("qosClass");
         }
@@ -109,8 +109,10 @@ Tree.orTextIfEmpty(status, "qosClass", Tree.text(Tree.view(old, "status"), "qosC
         String restart = Tree.text(Tree.view(old, "spec"), "restartPolicy");
         Check.formatIfGiven(status, "nominatedNodeName", STATUS, problems, NameFormats::dnsSubdomain);
         List<JsonNode> claims = updated.path("spec").path("resourceClaims").findValues("name");
-Check.each(status, "resourceClaimStatuses", STATUS, (claim, path) -> Check.invalidIf(!claims.contains(claim.path("name")), claim, "name", path, problems, "must match the name of an entry in `spec.resourceClaims`"));
-StatusRules.pod(status, Tree.view(old, "status"), problems);
+        Check.each(status, "resourceClaimStatuses", STATUS,
+                (claim, path) -> Check.invalidIf(!claims.contains(claim.path("name")), claim, "name", path, problems,
+                        "must match the name of an entry in `spec.resourceClaims`"));
+        StatusRules.pod(status, Tree.view(old, "status"), problems);
         if (restart.equals("Always")) {
             return;
         }

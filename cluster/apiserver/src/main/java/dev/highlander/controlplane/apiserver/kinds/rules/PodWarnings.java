@@ -26,22 +26,22 @@ final class PodWarnings {
     private PodWarnings() {}
 
     /** The warnings for objects that have a pod template at these fields. */
-static Function<ObjectNode, List<String>> ofTemplate(String... fields) {
-return object -> of(object.at("/" + String.join("/", fields)), FieldPath.of(String.join(".", fields)));
-}
+    static Function<ObjectNode, List<String>> ofTemplate(String... fields) {
+        return object -> of(object.at("/" + String.join("/", fields)), FieldPath.of(String.join(".", fields)));
+    }
 
-static List<String> ofClaim(ObjectNode claim) {
-List<String> found = new ArrayList<>(0);
-fractionalBytes(claim.path("spec"), FieldPath.of("spec"), found);
-return found;
-}
+    static List<String> ofClaim(ObjectNode claim) {
+        List<String> found = new ArrayList<>(0);
+        fractionalBytes(claim.path("spec"), FieldPath.of("spec"), found);
+        return found;
+    }
 
-/** The warnings for a pod or a pod template. */
-static List<String> of(JsonNode pod, FieldPath root) {
-JsonNode spec = pod.path("spec");
-FieldPath path = root.field("spec");
-List<String> found = new ArrayList<>(0);
-appArmorAnnotations(pod, root, found);
+    /** The warnings for a pod or a pod template. */
+    static List<String> of(JsonNode pod, FieldPath root) {
+        JsonNode spec = pod.path("spec");
+        FieldPath path = root.field("spec");
+        List<String> found = new ArrayList<>(0);
+        appArmorAnnotations(pod, root, found);
         ArrayNode volumes = Tree.list(spec, "volumes");
         for (int i = 0; i < volumes.size(); i++) {
             for (Map.Entry<String, JsonNode> field : volumes.get(i).properties()) {
@@ -68,31 +68,33 @@ appArmorAnnotations(pod, root, found);
     }
 
     private static void appArmorAnnotations(JsonNode pod, FieldPath root, List<String> found) {
-JsonNode annotations = pod.path("metadata").path("annotations");
-if (annotations.isEmpty() || pod.path("spec").path("securityContext").has("appArmorProfile")) {
-return;
-}
-ContainerRules.all(pod.path("spec")).forEach(container -> {
-String key = "container.apparmor.security.beta.kubernetes.io/" + Tree.text(container, "name");
-if (annotations.has(key) && !container.path("securityContext").has("appArmorProfile")) {
-found.add(root.field("metadata").field("annotations").key(key) + ": deprecated since v1.30; use the \"appArmorProfile\" field instead");
-}
-});
-}
+        JsonNode annotations = pod.path("metadata").path("annotations");
+        if (annotations.isEmpty() || pod.path("spec").path("securityContext").has("appArmorProfile")) {
+            return;
+        }
+        ContainerRules.all(pod.path("spec")).forEach(container -> {
+            String key = "container.apparmor.security.beta.kubernetes.io/" + Tree.text(container, "name");
+            if (annotations.has(key) && !container.path("securityContext").has("appArmorProfile")) {
+                found.add(root.field("metadata").field("annotations").key(key)
+                        + ": deprecated since v1.30; use the \"appArmorProfile\" field instead");
+            }
+        });
+    }
 
-private static void fractionalBytes(JsonNode owner, FieldPath path, List<String> found) {
-for (String side : List.of("limits", "requests")) {
-owner.path("resources").path(side).forEachEntry((name, amount) -> {
-if (amount.asText().endsWith("m") && !name.equals("cpu")) {
-found.add(path.field("resources").field(side).key(name) + ": fractional byte value " + amount + " is invalid, must be an integer");
-}
-});
-}
-}
+    private static void fractionalBytes(JsonNode owner, FieldPath path, List<String> found) {
+        for (String side : List.of("limits", "requests")) {
+            owner.path("resources").path(side).forEachEntry((name, amount) -> {
+                if (amount.asText().endsWith("m") && !name.equals("cpu")) {
+                    found.add(path.field("resources").field(side).key(name) + ": fractional byte value " + amount
+                            + " is invalid, must be an integer");
+                }
+            });
+        }
+    }
 
-private static void container(JsonNode container, FieldPath path, List<String> found) {
-fractionalBytes(container, path, found);
-ArrayNode variables = Tree.list(container, "env");
+    private static void container(JsonNode container, FieldPath path, List<String> found) {
+        fractionalBytes(container, path, found);
+        ArrayNode variables = Tree.list(container, "env");
         Set<String> names = new HashSet<>();
         for (int i = 0; i < variables.size(); i++) {
             String name = Tree.text(variables.get(i), "name");

@@ -18,25 +18,25 @@ final class QualityOfService {
         boolean asks = false;
         boolean guaranteed = true;
         List<JsonNode> owners = new ArrayList<>();
-if (spec.path("resources").isEmpty()) {
-spec.path("containers").forEach(owners::add);
-spec.path("initContainers").forEach(owners::add);
-} else {
-owners.add(spec);
-}
-for (JsonNode owner : owners) {
-                ObjectNode resources = Tree.view(owner, "resources");
-                ObjectNode requests = Tree.view(resources, "requests");
-                ObjectNode limits = Tree.view(resources, "limits");
-                for (String resource : RESOURCES) {
-                    JsonNode request = requests.get(resource);
-                    JsonNode limit = limits.get(resource);
-                    boolean limited = isPositive(limit);
-                    asks |= limited || isPositive(request);
-                    guaranteed &= limited && (request == null || isSame(request, limit));
-                }
-}
-return !asks ? "BestEffort" : guaranteed ? "Guaranteed" : "Burstable";
+        if (spec.path("resources").isEmpty()) {
+            spec.path("containers").forEach(owners::add);
+            spec.path("initContainers").forEach(owners::add);
+        } else {
+            owners.add(spec);
+        }
+        for (JsonNode owner : owners) {
+            ObjectNode resources = Tree.view(owner, "resources");
+            ObjectNode requests = Tree.view(resources, "requests");
+            ObjectNode limits = Tree.view(resources, "limits");
+            for (String resource : RESOURCES) {
+                JsonNode request = requests.get(resource);
+                JsonNode limit = limits.get(resource);
+                boolean limited = isPositive(limit);
+                asks |= limited || isPositive(request);
+                guaranteed &= limited && (request == null || isSame(request, limit));
+            }
+        }
+        return !asks ? "BestEffort" : guaranteed ? "Guaranteed" : "Burstable";
     }
 
     private static boolean isPositive(@Nullable JsonNode amount) {

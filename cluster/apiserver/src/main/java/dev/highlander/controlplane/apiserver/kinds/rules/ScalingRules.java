@@ -54,8 +54,11 @@ final class ScalingRules {
                     "must be greater than or equal to `minReplicas`");
         }
         ObjectNode target = Tree.view(spec, "scaleTargetRef");
-reference(target, SPEC.field("scaleTargetRef"), problems);
-Check.invalidIf(!Tree.text(target, "kind").equals("ReplicationController") && Tree.text(target, "apiVersion").indexOf('/') < 1, target, "apiVersion", SPEC.field("scaleTargetRef"), problems, "apiVersion must specify API group");
+        reference(target, SPEC.field("scaleTargetRef"), problems);
+        Check.invalidIf(
+                !Tree.text(target, "kind").equals("ReplicationController")
+                        && Tree.text(target, "apiVersion").indexOf('/') < 1,
+                target, "apiVersion", SPEC.field("scaleTargetRef"), problems, "apiVersion must specify API group");
         ArrayNode metrics = Tree.list(spec, "metrics");
         for (int i = 0; i < metrics.size(); i++) {
             metric(metrics.get(i), SPEC.field("metrics").index(i), problems);
@@ -109,11 +112,11 @@ Check.invalidIf(!Tree.text(target, "kind").equals("ReplicationController") && Tr
                 continue;
             }
             String resources = switch (scope) {
-case "BestEffort" -> "pods";
-case "VolumeAttributesClass" -> "persistentvolumeclaims|requests\\.storage";
-default -> "pods|((requests|limits)\\.)?(cpu|memory)";
-};
-Tree.view(spec, "hard").fieldNames().forEachRemaining(name -> {
+                case "BestEffort" -> "pods";
+                case "VolumeAttributesClass" -> "persistentvolumeclaims|requests\\.storage";
+                default -> "pods|((requests|limits)\\.)?(cpu|memory)";
+            };
+            Tree.view(spec, "hard").fieldNames().forEachRemaining(name -> {
                 if (!name.contains("/") && !name.matches(resources)) {
                     problems.invalid(path, scope, "unsupported scope applied to resource");
                 }
@@ -213,7 +216,8 @@ Tree.view(spec, "hard").fieldNames().forEachRemaining(name -> {
     private static void reference(ObjectNode reference, FieldPath path, Problems problems) {
         Check.format(reference, "kind", path, problems, NameFormats::pathSegment);
         Check.format(reference, "name", path, problems, NameFormats::pathSegment);
-Check.invalidIf(Tree.text(reference, "apiVersion").split("/", -1).length > 2, reference, "apiVersion", path, problems, "must be GROUP/VERSION");
+        Check.invalidIf(Tree.text(reference, "apiVersion").split("/", -1).length > 2, reference, "apiVersion", path,
+                problems, "must be GROUP/VERSION");
     }
 
     private static void metric(JsonNode metric, FieldPath path, Problems problems) {

@@ -63,8 +63,8 @@ final class SchedulingRules {
     static void applyLabelKeys(ObjectNode pod) {
         JsonNode labels = pod.path("metadata").path("labels");
         List<JsonNode> terms = new ArrayList<>(pod.path("spec").path("affinity").findParents("topologyKey"));
-pod.path("spec").path("topologySpreadConstraints").forEach(terms::add);
-for (JsonNode term : terms) {
+        pod.path("spec").path("topologySpreadConstraints").forEach(terms::add);
+        for (JsonNode term : terms) {
             if (term.get("labelSelector") instanceof ObjectNode selector) {
                 for (String list : LABEL_KEYS) {
                     for (String key : Tree.texts(term, list)) {
@@ -104,7 +104,7 @@ for (JsonNode term : terms) {
             labelKeys(constraint, "matchLabelKeys", here, problems);
             Check.each(constraint, "matchLabelKeys", here, (name, at) -> {
                 // applyLabelKeys has already added one occurrence.
-if (mentions(constraint, name) > 1) {
+                if (mentions(constraint, name) > 1) {
                     problems.invalid(at, name, "exists in both matchLabelKeys and labelSelector");
                 }
             });

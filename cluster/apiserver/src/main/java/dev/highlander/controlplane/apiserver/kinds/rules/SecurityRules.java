@@ -43,11 +43,11 @@ final class SecurityRules {
     static void pod(ObjectNode spec, boolean template, FieldPath path, Problems problems) {
         hostNetwork(spec, template, path.field("containers"), problems);
         if (!spec.path("hostUsers").asBoolean(true)) {
-for (String field : List.of("hostNetwork", "hostPID", "hostIPC")) {
-Check.absent(spec, field, path, problems, "when `hostUsers` is false");
-}
-}
-ObjectNode context = Tree.object(spec, "securityContext");
+            for (String field : List.of("hostNetwork", "hostPID", "hostIPC")) {
+                Check.absent(spec, field, path, problems, "when `hostUsers` is false");
+            }
+        }
+        ObjectNode context = Tree.object(spec, "securityContext");
         if (context == null) {
             return;
         }
@@ -68,22 +68,23 @@ ObjectNode context = Tree.object(spec, "securityContext");
         }
         sysctls(spec, Tree.list(context, "sysctls"), here.field("sysctls"), problems);
         Check.oneOfIfGiven(context, "fsGroupChangePolicy", here, problems, FS_GROUP_POLICIES);
-Check.oneOfIfGiven(context, "supplementalGroupsPolicy", here, problems, List.of("Merge", "Strict"));
-Check.oneOfIfGiven(context, "seLinuxChangePolicy", here, problems, List.of("Recursive"));
+        Check.oneOfIfGiven(context, "supplementalGroupsPolicy", here, problems, List.of("Merge", "Strict"));
+        Check.oneOfIfGiven(context, "seLinuxChangePolicy", here, problems, List.of("Recursive"));
         profile(context, "seccompProfile", here, problems);
         profile(context, "appArmorProfile", here, problems);
     }
 
     /** An unmasked /proc needs a user namespace, and block devices rule one out. */
-static void userNamespace(JsonNode container, ObjectNode spec, FieldPath path, Problems problems) {
-if (!spec.path("hostUsers").asBoolean(true)) {
-Check.absent(container, "volumeDevices", path, problems, "when `hostUsers` is false");
-} else if (Tree.text(container.path("securityContext"), "procMount").equals("Unmasked")) {
-problems.invalid(path.field("securityContext").field("procMount"), "Unmasked", "`hostUsers` must be false to use `Unmasked`");
-}
-}
+    static void userNamespace(JsonNode container, ObjectNode spec, FieldPath path, Problems problems) {
+        if (!spec.path("hostUsers").asBoolean(true)) {
+            Check.absent(container, "volumeDevices", path, problems, "when `hostUsers` is false");
+        } else if (Tree.text(container.path("securityContext"), "procMount").equals("Unmasked")) {
+            problems.invalid(path.field("securityContext").field("procMount"), "Unmasked",
+                    "`hostUsers` must be false to use `Unmasked`");
+        }
+    }
 
-/** With {@code hostNetwork}, each hostPort must equal its containerPort. */
+    /** With {@code hostNetwork}, each hostPort must equal its containerPort. */
     private static void hostNetwork(ObjectNode spec, boolean template, FieldPath path, Problems problems) {
         if (!Tree.flag(spec, "hostNetwork")) {
             return;

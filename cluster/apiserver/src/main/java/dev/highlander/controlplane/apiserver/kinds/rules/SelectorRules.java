@@ -40,7 +40,9 @@ public final class SelectorRules {
         }
         for (int i = 0; i < terms.size(); i++) {
             nodeTerm(terms.get(i), list.index(i), problems);
-Check.each(terms.get(i), "matchExpressions", list.index(i), (requirement, here) -> Check.each(requirement, "values", here, (value, at) -> Check.format(value.asText(), at, problems, NameFormats::labelValue)));
+            Check.each(terms.get(i), "matchExpressions", list.index(i),
+                    (requirement, here) -> Check.each(requirement, "values", here,
+                            (value, at) -> Check.format(value.asText(), at, problems, NameFormats::labelValue)));
         }
     }
 

@@ -34,11 +34,11 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
     private static final FieldPath PORTS = FieldPath.of("spec", "ports");
 
     /** The range of addresses, such as {@code 10.96.0.0/16}. */
-public String cidr() {
-return text(firstAddress) + "/" + Integer.numberOfLeadingZeros(addresses - 1);
-}
+    public String cidr() {
+        return text(firstAddress) + "/" + Integer.numberOfLeadingZeros(addresses - 1);
+    }
 
-/** The same ports, with addresses from another range. */
+    /** The same ports, with addresses from another range. */
     public ServiceAddresses from(int first, int count) {
         return new ServiceAddresses(first, count, firstPort, ports);
     }

@@ -278,7 +278,8 @@ final class ServiceRules {
                 problems,
                 "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
         Check.oneOfIfGiven(spec, "internalTrafficPolicy", SPEC, problems, POLICIES);
-        Check.oneOfIfGiven(spec, "trafficDistribution", SPEC, problems, List.of("PreferClose", "PreferSameZone", "PreferSameNode"));
+        Check.oneOfIfGiven(spec, "trafficDistribution", SPEC, problems,
+                List.of("PreferClose", "PreferSameZone", "PreferSameNode"));
         if (type.equals("LoadBalancer")) {
             Check.formatIfPresent(spec, "loadBalancerClass", SPEC, problems, NameFormats::qualifiedName);
         } else {

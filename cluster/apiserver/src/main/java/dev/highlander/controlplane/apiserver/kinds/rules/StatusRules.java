@@ -117,8 +117,9 @@ final class StatusRules {
         Check.invalidIf(first.isObject() && !Tree.text(first, "ip").equals(Tree.text(status, "hostIP")), first, "ip",
                 STATUS.field("hostIPs").index(0), problems, "must be equal to `hostIP`");
         Check.notNegative(status, "observedGeneration", STATUS, problems);
-Check.each(status, "conditions", STATUS, (condition, path) -> Check.notNegative(condition, "observedGeneration", path, problems));
-Check.unchanged(status, before, "qosClass", STATUS, problems);
+        Check.each(status, "conditions", STATUS,
+                (condition, path) -> Check.notNegative(condition, "observedGeneration", path, problems));
+        Check.unchanged(status, before, "qosClass", STATUS, problems);
     }
 
     static void loadBalancer(ObjectNode updated, Problems problems) {

@@ -42,7 +42,7 @@ final class StorageRules {
             problems.invalid(requests, storage.asText(), "must be greater than zero");
         }
         Check.formatIfGiven(spec, "storageClassName", path, problems, NameFormats::dnsSubdomain);
-Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
+        Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOfIfGiven(spec, "volumeMode", path, problems, VOLUME_MODES);
         for (String field : List.of("dataSource", "dataSourceRef")) {
             if (spec.get(field) instanceof ObjectNode source) {
@@ -87,9 +87,9 @@ Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameForma
         }
         source(spec, path, problems);
         if (spec.has("volumeAttributesClassName") && !spec.has("csi")) {
-problems.required(path.field("csi"), "has to be specified when using volumeAttributesClassName");
-}
-if (spec.has("local") && !spec.has("nodeAffinity")) {
+            problems.required(path.field("csi"), "has to be specified when using volumeAttributesClassName");
+        }
+        if (spec.has("local") && !spec.has("nodeAffinity")) {
             problems.required(path.field("nodeAffinity"), "Local volume requires node affinity");
         }
         if (spec.at("/hostPath/path").asText().matches("/+")
@@ -98,7 +98,7 @@ if (spec.has("local") && !spec.has("nodeAffinity")) {
                     "may not be 'Recycle' for a hostPath mount of '/'");
         }
         Check.formatIfGiven(spec, "storageClassName", path, problems, NameFormats::dnsSubdomain);
-Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
+        Check.formatIfGiven(spec, "volumeAttributesClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOfIfGiven(spec, "volumeMode", path, problems, VOLUME_MODES);
     }
 

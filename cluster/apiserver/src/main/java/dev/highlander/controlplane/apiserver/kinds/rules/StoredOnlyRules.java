@@ -26,7 +26,8 @@ final class StoredOnlyRules {
     static void serviceCidrChange(ObjectNode updated, ObjectNode old, Problems problems) {
         List<String> now = Tree.texts(updated.path("spec"), "cidrs");
         List<String> before = Tree.texts(old.path("spec"), "cidrs");
-        Check.invalidIf(now.size() < before.size() || !now.subList(0, before.size()).equals(before), updated.path("spec"), "cidrs", SPEC, problems, "field is immutable");
+        Check.invalidIf(now.size() < before.size() || !now.subList(0, before.size()).equals(before),
+                updated.path("spec"), "cidrs", SPEC, problems, "field is immutable");
     }
 
     static void ipAddress(ObjectNode object, Problems problems) {
@@ -43,27 +44,31 @@ final class StoredOnlyRules {
     }
 
     static void volumeAttributesClass(ObjectNode object, Problems problems) {
-        Check.format(object, "driverName", FieldPath.ROOT, problems, name -> NameFormats.qualifiedName(name.toLowerCase(Locale.ROOT)));
+        Check.format(object, "driverName", FieldPath.ROOT, problems,
+                name -> NameFormats.qualifiedName(name.toLowerCase(Locale.ROOT)));
         if (object.path("parameters").isEmpty()) {
             problems.required(FieldPath.of("parameters"), "must contain at least one key/value pair");
         }
-        Check.invalidIf(object.path("parameters").has(""), object, "parameters", FieldPath.ROOT, problems, "a key must not be empty");
+        Check.invalidIf(object.path("parameters").has(""), object, "parameters", FieldPath.ROOT, problems,
+                "a key must not be empty");
     }
 
     static void deviceClass(ObjectNode deviceClass, Problems problems) {
-selectorsAndConfig(deviceClass.path("spec"), SPEC, problems);
-}
+        selectorsAndConfig(deviceClass.path("spec"), SPEC, problems);
+    }
 
-private static void selectorsAndConfig(JsonNode owner, FieldPath path, Problems problems) {
-Check.each(owner, "selectors", path, (selector, at) -> Check.required(selector.path("cel"), "expression", at.field("cel"), problems));
-Check.each(owner, "config", path, (config, at) -> {
-ObjectNode opaque = Tree.view(config, "opaque");
-DiskRules.driverName(opaque, "driver", at.field("opaque"), problems);
-Check.invalidIf(!opaque.path("parameters").isObject(), opaque, "parameters", at.field("opaque"), problems, "must be a JSON object");
-});
-}
+    private static void selectorsAndConfig(JsonNode owner, FieldPath path, Problems problems) {
+        Check.each(owner, "selectors", path,
+                (selector, at) -> Check.required(selector.path("cel"), "expression", at.field("cel"), problems));
+        Check.each(owner, "config", path, (config, at) -> {
+            ObjectNode opaque = Tree.view(config, "opaque");
+            DiskRules.driverName(opaque, "driver", at.field("opaque"), problems);
+            Check.invalidIf(!opaque.path("parameters").isObject(), opaque, "parameters", at.field("opaque"), problems,
+                    "must be a JSON object");
+        });
+    }
 
-static void resourceClaim(ObjectNode claim, Problems problems) {
+    static void resourceClaim(ObjectNode claim, Problems problems) {
         deviceRequests(claim.at("/spec/devices"), SPEC.field("devices"), problems);
     }
 
@@ -73,7 +78,7 @@ static void resourceClaim(ObjectNode claim, Problems problems) {
 
     private static void deviceRequests(JsonNode devices, FieldPath path, Problems problems) {
         Check.uniqueNames(devices, "requests", path, problems);
-selectorsAndConfig(devices, path, problems);
+        selectorsAndConfig(devices, path, problems);
         Check.each(devices, "requests", path, (request, at) -> {
             if (request.has("exactly") == request.has("firstAvailable")) {
                 problems.required(at, "exactly one of `exactly` or `firstAvailable` is required");
@@ -88,34 +93,38 @@ selectorsAndConfig(devices, path, problems);
 
     private static void deviceRequest(JsonNode request, FieldPath path, Problems problems) {
         selectorsAndConfig(request, path, problems);
-Check.format(request, "deviceClassName", path, problems, NameFormats::dnsSubdomain);
+        Check.format(request, "deviceClassName", path, problems, NameFormats::dnsSubdomain);
         Check.oneOf(request, "allocationMode", path, problems, List.of("All", "ExactCount"));
         Check.atLeast(request, "count", 1, path, problems, "must be greater than zero");
-        Check.invalidIf(request.has("count") && Tree.text(request, "allocationMode").equals("All"), request, "count", path, problems, "must not be specified when allocationMode is 'All'");
+        Check.invalidIf(request.has("count") && Tree.text(request, "allocationMode").equals("All"), request, "count",
+                path, problems, "must not be specified when allocationMode is 'All'");
     }
 
     static void resourceSlice(ObjectNode slice, Problems problems) {
         ObjectNode spec = Tree.view(slice, "spec");
         DiskRules.driverName(spec, "driver", SPEC, problems);
-        Check.format(spec.path("pool"), "name", SPEC.field("pool"), problems, name -> NameFormats.dnsSubdomain(name.replace('/', '.')));
-Check.notNegative(spec.path("pool"), "generation", SPEC.field("pool"), problems);
-Check.atLeast(spec.path("pool"), "resourceSliceCount", 1, SPEC.field("pool"), problems, "must be greater than zero");
-if (Stream.of("nodeName", "nodeSelector", "allNodes").filter(spec::has).count() != 1) {
-problems.required(SPEC, "exactly one of `nodeName`, `nodeSelector` or `allNodes` is required");
-}
+        Check.format(spec.path("pool"), "name", SPEC.field("pool"), problems,
+                name -> NameFormats.dnsSubdomain(name.replace('/', '.')));
+        Check.notNegative(spec.path("pool"), "generation", SPEC.field("pool"), problems);
+        Check.atLeast(spec.path("pool"), "resourceSliceCount", 1, SPEC.field("pool"), problems,
+                "must be greater than zero");
+        if (Stream.of("nodeName", "nodeSelector", "allNodes").filter(spec::has).count() != 1) {
+            problems.required(SPEC, "exactly one of `nodeName`, `nodeSelector` or `allNodes` is required");
+        }
         Check.formatIfPresent(spec, "nodeName", SPEC, problems, NameFormats::dnsSubdomain);
         Check.uniqueNames(spec, "devices", SPEC, problems);
     }
 
     static void resourceSliceChange(ObjectNode updated, ObjectNode old, Problems problems) {
-ObjectNode now = Tree.view(updated, "spec");
-ObjectNode before = Tree.view(old, "spec");
-Check.unchanged(now, before, "driver", SPEC, problems);
-Check.unchanged(now, before, "nodeName", SPEC, problems);
-Check.unchanged(Tree.view(now, "pool"), Tree.view(before, "pool"), "name", SPEC.field("pool"), problems);
-}
+        ObjectNode now = Tree.view(updated, "spec");
+        ObjectNode before = Tree.view(old, "spec");
+        Check.unchanged(now, before, "driver", SPEC, problems);
+        Check.unchanged(now, before, "nodeName", SPEC, problems);
+        Check.unchanged(Tree.view(now, "pool"), Tree.view(before, "pool"), "name", SPEC.field("pool"), problems);
+    }
 
-static RuleSet.Changes immutable(String... fields) {
-        return (updated, old, problems) -> List.of(fields).forEach(field -> Check.unchanged(updated, old, field, FieldPath.ROOT, problems));
+    static RuleSet.Changes immutable(String... fields) {
+        return (updated, old, problems) -> List.of(fields)
+                .forEach(field -> Check.unchanged(updated, old, field, FieldPath.ROOT, problems));
     }
 }

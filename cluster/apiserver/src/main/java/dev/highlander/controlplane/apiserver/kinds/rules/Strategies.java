@@ -21,40 +21,51 @@ public final class Strategies {
                     RuleSet.rules(ServiceRules::service).changes(ServiceRules::serviceChange)
                             .onCreate(ServiceRules::created).onUpdate(ServiceRules::updated)),
             Map.entry("v1/endpoints", new Strategy() {
-@Override
-public void validate(ObjectNode object, Problems problems) {
-NetworkRules.endpoints(object, problems);
-}
+                @Override
+                public void validate(ObjectNode object, Problems problems) {
+                    NetworkRules.endpoints(object, problems);
+                }
 
-@Override
-public String deprecation() {
-return "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
-}
-}),
+                @Override
+                public String deprecation() {
+                    return "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice";
+                }
+            }),
             Map.entry("v1/persistentvolumes",
                     RuleSet.rules(StorageObjects::volume).changes(StorageObjects::volumeChange)
                             .onCreate(StorageObjects::volumeCreated)),
             Map.entry("v1/persistentvolumeclaims",
-                    RuleSet.rules(StorageObjects::claim).warnings(PodWarnings::ofClaim).changes(StorageObjects::claimChange)
+                    RuleSet.rules(StorageObjects::claim).warnings(PodWarnings::ofClaim)
+                            .changes(StorageObjects::claimChange)
                             .onCreate(StorageObjects::claimCreated).onUpdate(StorageObjects::claimUpdated)),
             Map.entry("v1/limitranges", RuleSet.rules(ScalingRules::limitRange)),
             Map.entry("v1/resourcequotas", RuleSet.rules(ScalingRules::quota).changes(ScalingRules::quotaChange)),
-            Map.entry("v1/replicationcontrollers", RuleSet.rules(WorkloadRules::replicationController).warnings(PodWarnings.ofTemplate("spec", "template"))),
-            Map.entry("v1/podtemplates", RuleSet.rules(WorkloadRules::podTemplate).warnings(PodWarnings.ofTemplate("template"))),
+            Map.entry("v1/replicationcontrollers",
+                    RuleSet.rules(WorkloadRules::replicationController)
+                            .warnings(PodWarnings.ofTemplate("spec", "template"))),
+            Map.entry("v1/podtemplates",
+                    RuleSet.rules(WorkloadRules::podTemplate).warnings(PodWarnings.ofTemplate("template"))),
             Map.entry("apps/v1/deployments",
-                    RuleSet.rules(WorkloadRules::deployment).warnings(PodWarnings.ofTemplate("spec", "template")).changes(WorkloadRules::immutableSelector)),
+                    RuleSet.rules(WorkloadRules::deployment).warnings(PodWarnings.ofTemplate("spec", "template"))
+                            .changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/replicasets",
-                    RuleSet.rules(WorkloadRules::replicaSet).warnings(PodWarnings.ofTemplate("spec", "template")).changes(WorkloadRules::immutableSelector)),
+                    RuleSet.rules(WorkloadRules::replicaSet).warnings(PodWarnings.ofTemplate("spec", "template"))
+                            .changes(WorkloadRules::immutableSelector)),
             Map.entry("apps/v1/statefulsets",
-                    RuleSet.rules(WorkloadRules::statefulSet).warnings(PodWarnings.ofTemplate("spec", "template")).changes(WorkloadRules::statefulSetChange)),
+                    RuleSet.rules(WorkloadRules::statefulSet).warnings(PodWarnings.ofTemplate("spec", "template"))
+                            .changes(WorkloadRules::statefulSetChange)),
             Map.entry("apps/v1/daemonsets",
-                    RuleSet.rules(WorkloadRules::daemonSet).warnings(PodWarnings.ofTemplate("spec", "template")).changes(WorkloadRules::immutableSelector)
+                    RuleSet.rules(WorkloadRules::daemonSet).warnings(PodWarnings.ofTemplate("spec", "template"))
+                            .changes(WorkloadRules::immutableSelector)
                             .onCreate(WorkloadRules::daemonSetCreated).onUpdate(WorkloadRules::daemonSetUpdated)),
             Map.entry("apps/v1/controllerrevisions",
                     RuleSet.rules(WorkloadRules::controllerRevision).changes(WorkloadRules::controllerRevisionChange)),
             Map.entry("batch/v1/jobs",
-                    RuleSet.rules(JobRules::job).warnings(PodWarnings.ofTemplate("spec", "template")).changes(JobRules::jobChange).onCreate(JobRules::created)),
-            Map.entry("batch/v1/cronjobs", RuleSet.rules(JobRules::cronJob).warnings(PodWarnings.ofTemplate("spec", "jobTemplate", "spec", "template"))),
+                    RuleSet.rules(JobRules::job).warnings(PodWarnings.ofTemplate("spec", "template"))
+                            .changes(JobRules::jobChange).onCreate(JobRules::created)),
+            Map.entry("batch/v1/cronjobs",
+                    RuleSet.rules(JobRules::cronJob)
+                            .warnings(PodWarnings.ofTemplate("spec", "jobTemplate", "spec", "template"))),
             Map.entry("autoscaling/v2/horizontalpodautoscalers", RuleSet.rules(ScalingRules::autoscaler)),
             Map.entry("autoscaling/v1/horizontalpodautoscalers", RuleSet.rules(ScalingRules::autoscalerV1)),
             Map.entry("policy/v1/poddisruptionbudgets", RuleSet.rules(ScalingRules::budget)),
@@ -62,14 +73,21 @@ return "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSl
             Map.entry("networking.k8s.io/v1/ingressclasses",
                     RuleSet.rules(NetworkRules::ingressClass).changes(NetworkRules::ingressClassChange)),
             Map.entry("networking.k8s.io/v1/networkpolicies", RuleSet.rules(NetworkRules::networkPolicy)),
-            Map.entry("networking.k8s.io/v1/servicecidrs", RuleSet.rules(StoredOnlyRules::serviceCidr).changes(StoredOnlyRules::serviceCidrChange)),
-Map.entry("networking.k8s.io/v1/ipaddresses", RuleSet.rules(StoredOnlyRules::ipAddress).changes(StoredOnlyRules.immutable("spec"))),
-Map.entry("storage.k8s.io/v1/volumeattributesclasses", RuleSet.rules(StoredOnlyRules::volumeAttributesClass).changes(StoredOnlyRules.immutable("driverName", "parameters"))),
-Map.entry("resource.k8s.io/v1/resourceclaims", RuleSet.rules(StoredOnlyRules::resourceClaim).changes(StoredOnlyRules.immutable("spec"))),
-Map.entry("resource.k8s.io/v1/resourceclaimtemplates", RuleSet.rules(StoredOnlyRules::resourceClaimTemplate).changes(StoredOnlyRules.immutable("spec"))),
-Map.entry("resource.k8s.io/v1/resourceslices", RuleSet.rules(StoredOnlyRules::resourceSlice).changes(StoredOnlyRules::resourceSliceChange)),
-Map.entry("resource.k8s.io/v1/deviceclasses", RuleSet.rules(StoredOnlyRules::deviceClass)),
-Map.entry("discovery.k8s.io/v1/endpointslices",
+            Map.entry("networking.k8s.io/v1/servicecidrs",
+                    RuleSet.rules(StoredOnlyRules::serviceCidr).changes(StoredOnlyRules::serviceCidrChange)),
+            Map.entry("networking.k8s.io/v1/ipaddresses",
+                    RuleSet.rules(StoredOnlyRules::ipAddress).changes(StoredOnlyRules.immutable("spec"))),
+            Map.entry("storage.k8s.io/v1/volumeattributesclasses",
+                    RuleSet.rules(StoredOnlyRules::volumeAttributesClass)
+                            .changes(StoredOnlyRules.immutable("driverName", "parameters"))),
+            Map.entry("resource.k8s.io/v1/resourceclaims",
+                    RuleSet.rules(StoredOnlyRules::resourceClaim).changes(StoredOnlyRules.immutable("spec"))),
+            Map.entry("resource.k8s.io/v1/resourceclaimtemplates",
+                    RuleSet.rules(StoredOnlyRules::resourceClaimTemplate).changes(StoredOnlyRules.immutable("spec"))),
+            Map.entry("resource.k8s.io/v1/resourceslices",
+                    RuleSet.rules(StoredOnlyRules::resourceSlice).changes(StoredOnlyRules::resourceSliceChange)),
+            Map.entry("resource.k8s.io/v1/deviceclasses", RuleSet.rules(StoredOnlyRules::deviceClass)),
+            Map.entry("discovery.k8s.io/v1/endpointslices",
                     RuleSet.rules(NetworkRules::endpointSlice).changes(NetworkRules::endpointSliceChange)),
             Map.entry("events.k8s.io/v1/events", RuleSet.rules(EventRules::events).changes(EventRules::eventsChange)),
             Map.entry("coordination.k8s.io/v1/leases", RuleSet.rules(CoreRules::lease)),

@@ -70,11 +70,11 @@ final class WorkloadRules {
         Check.notNegative(Tree.view(spec, "ordinals"), "start", SPEC.field("ordinals"), problems);
         controllerConstraints(Tree.view(spec, "template"), selector(spec, "statefulset", problems), problems);
         Check.formatIfGiven(spec, "serviceName", SPEC, problems, NameFormats::dnsLabel);
-List<String> claims = claims(Tree.list(spec, "volumeClaimTemplates"), SPEC.field("volumeClaimTemplates"),
+        List<String> claims = claims(Tree.list(spec, "volumeClaimTemplates"), SPEC.field("volumeClaimTemplates"),
                 problems);
         ObjectNode template = Tree.view(spec, "template").deepCopy();
-Tree.make(template, "spec").remove(List.of("hostname", "subdomain")); // the controller overwrites these
-PodSpecRules.template(template, claims, TEMPLATE, problems);
+        Tree.make(template, "spec").remove(List.of("hostname", "subdomain")); // the controller overwrites these
+        PodSpecRules.template(template, claims, TEMPLATE, problems);
     }
 
     /** Validates {@code volumeClaimTemplates}, and returns the volume names that they define. */

@@ -17,15 +17,17 @@ public final class GoSyntax {
     /** The offending value in a field error. */
     public static String badValue(JsonNode value) {
         return value.isContainerNode() || value.isNull() ? json(value) : source(value);
-}
+    }
 
-/** Formats like {@code json.Marshal}, which sorts the keys of a map. */
-private static String json(JsonNode value) {
-if (value.isObject()) {
-return "{" + entries(value, GoSyntax::quote, GoSyntax::json, ",") + "}";
-}
-return value.isArray() ? value.valueStream().map(GoSyntax::json).collect(Collectors.joining(",", "[", "]")) : value.toString();
-}
+    /** Formats like {@code json.Marshal}, which sorts the keys of a map. */
+    private static String json(JsonNode value) {
+        if (value.isObject()) {
+            return "{" + entries(value, GoSyntax::quote, GoSyntax::json, ",") + "}";
+        }
+        return value.isArray()
+                ? value.valueStream().map(GoSyntax::json).collect(Collectors.joining(",", "[", "]"))
+                : value.toString();
+    }
 
     /** Formats like {@code %#v}. */
     public static String source(JsonNode value) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A StatefulSet's claim templates become pod volumes. 
+ * A StatefulSet's claim templates become pod volumes.
  */
 class ClaimTemplatesTest {
     private static final String CLAIM = "{'metadata':{'name':'data'},'spec':{'accessModes':['ReadWriteOnce'],"

@@ -381,7 +381,9 @@ public final class DockerRuntime implements ContainerRuntime {
 
     @Override
     public Optional<Stats> stats(Attempt attempt) throws IOException {
-        return state(attempt) instanceof ContainerState.Running ? ContainerStats.read(engine, Labels.name(attempt)) : Optional.empty();
+        return state(attempt) instanceof ContainerState.Running
+                ? ContainerStats.read(socket.socket(), Labels.name(attempt))
+                : Optional.empty();
     }
 
     @Override
