@@ -202,8 +202,9 @@ final class RecordingNormalizer {
 
     private static JsonNode status(String resource, JsonNode found) {
         ObjectNode status = (ObjectNode) masked(found);
-        if (resource.equals("replicasets")) {
+        if (NO_GENERATION.contains(resource)) {
             status.remove("observedGeneration");
+            status.path("conditions").forEach(condition -> ((ObjectNode) condition).remove("observedGeneration"));
         }
         for (String revision : List.of("currentRevision", "updateRevision")) {
             if (status.has(revision)) {

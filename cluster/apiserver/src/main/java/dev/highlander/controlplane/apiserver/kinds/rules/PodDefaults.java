@@ -59,13 +59,13 @@ final class PodDefaults {
     }
 
     static void volume(ObjectNode volume) {
-        // Kubernetes drops these two feature-gated sources, so they do not conflict with another one.
+        // Kubernetes drops these feature-gated sources, so they do not conflict with another one.
 if (volume.size() > 2) {
             volume.remove("image");
         }
         for (JsonNode source : volume.path("projected").path("sources")) {
             if (source instanceof ObjectNode projection && projection.size() > 1) {
-                projection.remove("clusterTrustBundle");
+                projection.remove(List.of("clusterTrustBundle", "podCertificate"));
             }
         }
         ObjectNode image = Tree.object(volume, "image");
