@@ -2,6 +2,7 @@ package dev.highlander.controlplane.apiserver.kinds.rules;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
@@ -21,7 +22,8 @@ final class StatusRules {
                 counts(updated, old, problems);
             case "Job", "HorizontalPodAutoscaler" -> notNegative(updated, problems);
             case "PodDisruptionBudget" -> budget(updated, problems);
-            case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
+            case "ResourceClaim" -> StoredOnlyRules.resourceClaimStatus(updated, problems);
+case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
             case "FlowSchema", "PriorityLevelConfiguration" -> {
                 conditionTypes(updated, problems);
                 Check.each(updated.path("status"), "conditions", STATUS,
@@ -155,6 +157,12 @@ final class StatusRules {
 
     /** Validates the quantities in a ResourceQuota's or PersistentVolumeClaim's status. */
     static void amounts(ObjectNode updated, Problems problems) {
+updated.at("/status/allocatedResourceStatuses").fieldNames().forEachRemaining(name -> {
+FieldPath path = STATUS.field("allocatedResourceStatuses");
+if (Check.format(name, path, problems, NameFormats::qualifiedName) && !name.contains("/") && !name.equals("storage")) {
+problems.notSupported(path, TextNode.valueOf(name), List.of("storage"));
+}
+});
         for (String list : List.of("hard", "used", "capacity", "allocatedResources")) {
             Tree.view(updated.path("status"), list).forEachEntry((name, amount) -> {
                 if (!list.equals("capacity")) {
