@@ -92,6 +92,12 @@ final class ContainerStarter {
             work.obstacles.remove(container.getName());
             work.limits.put(container.getName(), launch.limits());
             reports.tell(pod, container, "Created", "Created container: " + container.getName());
+            Optional<String> error = runtime.runsImages() ? startError(start.attempt()) : Optional.empty();
+            if (error.isPresent()) {
+                work.postStart.remove(start.attempt());
+                reports.warn(pod, container, "Failed", "Error: " + error.get());
+                return;
+            }
             reports.tell(pod, container, "Started", "Started container " + container.getName());
             if (hook != null && hooked) {
                 Thread.ofVirtual().name("node-poststart-" + start.attempt())
@@ -106,6 +112,17 @@ final class ContainerStarter {
         } catch (IOException | KubernetesClientException e) {
             recordFailure(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Docker reports a failed start as a container that has exited. */
+    private Optional<String> startError(Attempt attempt) throws IOException {
+        ContainerHistory history = runtime.observe(attempt.pod()).map(pod -> pod.containers().get(attempt.container()))
+                .orElse(null);
+        if (history != null && history.current() instanceof ContainerState.Exited exited
+                && exited.reason().equals("StartError")) {
+            return Optional.of(exited.message());
+        }
+        return Optional.empty();
     }
 
     /**
@@ -151,6 +168,7 @@ final class ContainerStarter {
     private Launch resolve(Pod pod, Action.Start start, PodState work)
             throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
         Container container = start.container();
+        PodLimits.mark(pod, start.attempt(), runtime);
         var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
         if (HostProgram.of(pod.getSpec(), container).filter(host -> host.mode().isPlainProcess()).isPresent()) {
             Environment own = Environment.of(container, volumes.fields(pod), references);

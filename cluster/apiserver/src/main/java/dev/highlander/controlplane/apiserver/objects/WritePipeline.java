@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,8 @@ final class WritePipeline {
     /** The built-in kinds whose labels a write to the status cannot change. */
     private static final Set<String> KEEP_LABELS = Set.of("deployments.apps", "apiservices.apiregistration.k8s.io",
             "flowschemas.flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
-            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io");
+            "validatingadmissionpolicies.admissionregistration.k8s.io", "volumeattachments.storage.k8s.io",
+            "servicecidrs.networking.k8s.io", "resourceclaims.resource.k8s.io");
     private static final FieldSet LABELS_AND_SPEC = FieldSet
             .ofFields(List.of(List.of("metadata", "labels"), List.of("spec")));
 
@@ -134,6 +136,9 @@ final class WritePipeline {
         }
         dropRepeatedOwners(request, object);
         Defaulter.fill(kind.schema(), object);
+        if (request.subresource().isEmpty()) {
+            StoredTemplates.ignoreIneffectiveChange(object, old, kind, request.warnings());
+        }
         updateManagedFields(request, object, old);
         if (kind.custom()) {
             // Only now, because a custom resource's managedFields are computed from the whole request body.
@@ -147,16 +152,16 @@ final class WritePipeline {
             kind.strategy().prepareForUpdate(object, old);
         }
         Normalizer.normalize(kind.schema(), object);
+        if (!status && (part || !own) && kind.strategy().hasGeneration()
+                && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
+            metadata.setGeneration(before.generation() + 1);
+        }
         if (status) {
             kind.strategy().validateStatusUpdate(object, old, problems);
         } else if (part) {
             kind.strategy().validate(object, problems);
             kind.strategy().validatePartUpdate(request.subresource(), object, old, problems);
         } else if (!own) {
-            if (kind.strategy().hasGeneration()
-                    && (differs(object, old, kind) || annotationsCount(kind, metadata, before))) {
-                metadata.setGeneration(before.generation() + 1);
-            }
             kind.strategy().validate(object, problems);
             kind.strategy().validateUpdate(object, old, problems);
         }
@@ -269,7 +274,11 @@ final class WritePipeline {
         // These do not show the value, so a worse one would look the same.
         known.removeIf(problem -> problem.kind() == FieldProblem.Kind.TOO_LONG
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
-        List<FieldProblem> introduced = problems.all().stream().filter(problem -> !known.contains(problem)).toList();
+        // A stored CEL expression may move to another place in its list. The message contains the expression.
+        Set<String> storedExpressions = known.stream().filter(problem -> problem.field().matches(".*[eE]xpression"))
+                .map(FieldProblem::message).collect(Collectors.toSet());
+        List<FieldProblem> introduced = problems.all().stream()
+                .filter(problem -> !known.contains(problem) && !storedExpressions.contains(problem.message())).toList();
         // Do not ratchet errors that prevented the CEL rules from running.
         return introduced.isEmpty() && kind.custom() && Validator.blocksRules(problems) ? problems.all() : introduced;
     }

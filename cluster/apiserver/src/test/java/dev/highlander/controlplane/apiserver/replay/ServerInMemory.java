@@ -63,6 +63,10 @@ public final class ServerInMemory implements AutoCloseable {
         return server.registry().snapshot();
     }
 
+    Store store() {
+        return store;
+    }
+
     /** The server's health checks. */
     HealthChecks health() {
         return server.health();

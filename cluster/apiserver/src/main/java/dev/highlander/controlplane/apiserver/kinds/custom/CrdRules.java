@@ -68,9 +68,21 @@ final class CrdRules {
             Problems structure = new Problems();
             new StructuralRules(schemas, structure).check(schema, path);
             if (structure.isEmpty()) {
-                ValidationRules.check(StructuralSchemas.compile(schema, false, schemas), path, problems);
+                ValidationRules.check(StructuralSchemas.compile(schema, false, schemas), expressions(old), path,
+                        problems);
             }
         }
+    }
+
+    private static Set<String> expressions(@Nullable ObjectNode definition) {
+        Set<String> expressions = new HashSet<>();
+        if (definition != null) {
+            for (JsonNode rules : definition.findValues("x-kubernetes-validations")) {
+                expressions.addAll(rules.findValuesAsText("rule"));
+                expressions.addAll(rules.findValuesAsText("messageExpression"));
+            }
+        }
+        return expressions;
     }
 
     private void name() {
@@ -138,7 +150,22 @@ final class CrdRules {
         return true;
     }
 
-    private void names(JsonNode names, FieldPath path) {
+    /** The accepted names may be incomplete. */
+void checkAcceptedNames() {
+JsonNode names = definition.at("/status/acceptedNames");
+FieldPath path = FieldPath.of("status", "acceptedNames");
+resourceName(names, path, "plural", false);
+resourceName(names, path, "singular", false);
+for (String field : List.of("kind", "listKind")) {
+if (!names.path(field).asText().isEmpty()) {
+kindName(names, path, field);
+}
+}
+list(names.path("shortNames"), path.field("shortNames"));
+list(names.path("categories"), path.field("categories"));
+}
+
+private void names(JsonNode names, FieldPath path) {
         resourceName(names, path, "plural", true);
         resourceName(names, path, "singular", false);
         kindName(names, path, "kind");

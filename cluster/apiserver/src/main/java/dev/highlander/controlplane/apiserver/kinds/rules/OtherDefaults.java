@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.kinds.rules;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Defaulting for NetworkPolicies and RBAC subjects. */
+/** Defaulting for NetworkPolicies, device requests and RBAC subjects. */
 final class OtherDefaults {
     private OtherDefaults() {}
 
@@ -20,6 +20,13 @@ final class OtherDefaults {
         String kind = Tree.text(subject, "kind");
         if (kind.equals("User") || kind.equals("Group")) {
             Tree.orTextIfEmpty(subject, "apiGroup", "rbac.authorization.k8s.io");
+        }
+    }
+
+    static void deviceRequest(ObjectNode request) {
+        Tree.orTextIfEmpty(request, "allocationMode", "ExactCount");
+        if (Tree.text(request, "allocationMode").equals("ExactCount")) {
+            Tree.orNumberIfZero(request, "count", 1);
         }
     }
 }
