@@ -42,7 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
+/** Applies what {@link CronRules} decide. The cache only tells that there is work; a write rests on Jobs and pods read from the API server. */
 record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
         RunRecorder recorder, QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
@@ -53,6 +53,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private static final Duration GROUP_POLL = Duration.ofSeconds(1);
     private static final Duration LATE = Duration.ofSeconds(5);
     private static final int MAX_ACTIONS = 16;
+    private static final int MANY_JOBS = 500;
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Does what is due. */
@@ -93,6 +94,11 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         Decision expected = decide(cached, (group, job) -> group.cachedObstacle(job, cached.now()));
         if (expected.action.isEmpty()) {
             return idle(cached, expected);
+        }
+        // Runs that have piled up miss every time. That starts and deletes nothing, so it is not worth seconds of listing.
+        if (cached.runs().size() > MANY_JOBS && expected.action.get() instanceof CronAction.Miss miss) {
+            HasMetadata _ = apply(cached, snapshot.record(), miss);
+            return again(Plan.SOON);
         }
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope(), cache::intern));
