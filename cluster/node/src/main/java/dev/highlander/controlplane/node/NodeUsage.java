@@ -30,7 +30,7 @@ public final class NodeUsage {
     /** Later columns are guest time, which the earlier ones already include. */
     private static final int COUNTED = 8;
     private static final int CONCURRENT_SAMPLES = 64;
-private static final int TIMEOUT_SECONDS = 30;
+    private static final int TIMEOUT_SECONDS = 30;
 
     private final ContainerRuntime runtime;
     private final InstantSource clock;
@@ -69,7 +69,8 @@ private static final int TIMEOUT_SECONDS = 30;
             for (ObservedPod pod : runtime.list()) {
                 pod.containers().forEach((name, history) -> {
                     if (history.current() instanceof ContainerState.Running running) {
-                        samples.add(() -> runtime.stats(running.attempt()).map(stats -> new Used(pod.record().namespace(),
+                        samples.add(
+                                () -> runtime.stats(running.attempt()).map(stats -> new Used(pod.record().namespace(),
                                         pod.record().name(), name, clock.instant(), stats)));
                     }
                 });
@@ -80,8 +81,8 @@ private static final int TIMEOUT_SECONDS = 30;
             }
             return all;
         } catch (CancellationException e) {
-throw new IOException("the containers' usage was not read within " + TIMEOUT_SECONDS + " s", e);
-} catch (ExecutionException e) {
+            throw new IOException("the containers' usage was not read within " + TIMEOUT_SECONDS + " s", e);
+        } catch (ExecutionException e) {
             throw new IOException("cannot read a container's usage: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -29,7 +29,8 @@ class NamespaceTenantsTest {
 
         assertThat(controller("kube-public", List.of())).isEqualTo("blue");
         assertThat(controller(null, List.of("default/worker"))).isEqualTo("red");
-        assertThatThrownBy(() -> controller(null, List.of("worker"))).hasMessageContainingAll("--tenant red", "--tenant blue");
+        assertThatThrownBy(() -> controller(null, List.of("worker"))).hasMessageContainingAll("--tenant red",
+                "--tenant blue");
     }
 
     private String controller(@Nullable String namespace, List<String> names) {

@@ -151,21 +151,21 @@ final class CrdRules {
     }
 
     /** The accepted names may be incomplete. */
-void checkAcceptedNames() {
-JsonNode names = definition.at("/status/acceptedNames");
-FieldPath path = FieldPath.of("status", "acceptedNames");
-resourceName(names, path, "plural", false);
-resourceName(names, path, "singular", false);
-for (String field : List.of("kind", "listKind")) {
-if (!names.path(field).asText().isEmpty()) {
-kindName(names, path, field);
-}
-}
-list(names.path("shortNames"), path.field("shortNames"));
-list(names.path("categories"), path.field("categories"));
-}
+    void checkAcceptedNames() {
+        JsonNode names = definition.at("/status/acceptedNames");
+        FieldPath path = FieldPath.of("status", "acceptedNames");
+        resourceName(names, path, "plural", false);
+        resourceName(names, path, "singular", false);
+        for (String field : List.of("kind", "listKind")) {
+            if (!names.path(field).asText().isEmpty()) {
+                kindName(names, path, field);
+            }
+        }
+        list(names.path("shortNames"), path.field("shortNames"));
+        list(names.path("categories"), path.field("categories"));
+    }
 
-private void names(JsonNode names, FieldPath path) {
+    private void names(JsonNode names, FieldPath path) {
         resourceName(names, path, "plural", true);
         resourceName(names, path, "singular", false);
         kindName(names, path, "kind");

@@ -94,12 +94,12 @@ public final class DefinitionStrategy extends WrappedStrategy {
     }
 
     @Override
-public void validateStatusUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
-new CrdRules(updated, schemas, problems).checkAcceptedNames();
-inner.validateStatusUpdate(updated, old, problems);
-}
+    public void validateStatusUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
+        new CrdRules(updated, schemas, problems).checkAcceptedNames();
+        inner.validateStatusUpdate(updated, old, problems);
+    }
 
-/** A schema that is stored already stays acceptable, whatever its rules cost. */
+    /** A schema that is stored already stays acceptable, whatever its rules cost. */
     @Override
     public void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         new CrdRules(object, schemas, problems).checkExpressions(old);

@@ -116,7 +116,7 @@ final class CoreRules {
         ObjectNode spec = Tree.view(lease, "spec");
         Check.atLeast(spec, "leaseDurationSeconds", 1, SPEC, problems, "must be greater than 0");
         Check.notNegative(spec, "leaseTransitions", SPEC, problems);
-        }
+    }
 
     private static long dataSize(ObjectNode map, String field, String other, Problems problems) {
         long size = 0;

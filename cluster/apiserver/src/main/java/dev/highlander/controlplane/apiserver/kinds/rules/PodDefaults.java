@@ -60,7 +60,7 @@ final class PodDefaults {
 
     static void volume(ObjectNode volume) {
         // Kubernetes drops these feature-gated sources, so they do not conflict with another one.
-if (volume.size() > 2) {
+        if (volume.size() > 2) {
             volume.remove("image");
         }
         for (JsonNode source : volume.path("projected").path("sources")) {

@@ -23,7 +23,7 @@ final class StatusRules {
             case "Job", "HorizontalPodAutoscaler" -> notNegative(updated, problems);
             case "PodDisruptionBudget" -> budget(updated, problems);
             case "ResourceClaim" -> StoredOnlyRules.resourceClaimStatus(updated, problems);
-case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
+            case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
             case "FlowSchema", "PriorityLevelConfiguration" -> {
                 conditionTypes(updated, problems);
                 Check.each(updated.path("status"), "conditions", STATUS,
@@ -157,12 +157,13 @@ case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
 
     /** Validates the quantities in a ResourceQuota's or PersistentVolumeClaim's status. */
     static void amounts(ObjectNode updated, Problems problems) {
-updated.at("/status/allocatedResourceStatuses").fieldNames().forEachRemaining(name -> {
-FieldPath path = STATUS.field("allocatedResourceStatuses");
-if (Check.format(name, path, problems, NameFormats::qualifiedName) && !name.contains("/") && !name.equals("storage")) {
-problems.notSupported(path, TextNode.valueOf(name), List.of("storage"));
-}
-});
+        updated.at("/status/allocatedResourceStatuses").fieldNames().forEachRemaining(name -> {
+            FieldPath path = STATUS.field("allocatedResourceStatuses");
+            if (Check.format(name, path, problems, NameFormats::qualifiedName) && !name.contains("/")
+                    && !name.equals("storage")) {
+                problems.notSupported(path, TextNode.valueOf(name), List.of("storage"));
+            }
+        });
         for (String list : List.of("hard", "used", "capacity", "allocatedResources")) {
             Tree.view(updated.path("status"), list).forEachEntry((name, amount) -> {
                 if (!list.equals("capacity")) {

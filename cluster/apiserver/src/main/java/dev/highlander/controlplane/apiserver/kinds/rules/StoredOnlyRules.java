@@ -73,14 +73,15 @@ final class StoredOnlyRules {
     }
 
     static void resourceClaimStatus(ObjectNode claim, Problems problems) {
-if (!claim.path("status").has("allocation")) {
-for (String field : List.of("reservedFor", "devices")) {
-Check.absent(claim.path("status"), field, FieldPath.of("status"), problems, "may not be specified when `allocation` is not set");
-}
-}
-}
+        if (!claim.path("status").has("allocation")) {
+            for (String field : List.of("reservedFor", "devices")) {
+                Check.absent(claim.path("status"), field, FieldPath.of("status"), problems,
+                        "may not be specified when `allocation` is not set");
+            }
+        }
+    }
 
-static void resourceClaimTemplate(ObjectNode template, Problems problems) {
+    static void resourceClaimTemplate(ObjectNode template, Problems problems) {
         deviceRequests(template.at("/spec/spec/devices"), SPEC.field("spec").field("devices"), problems);
     }
 

@@ -35,7 +35,8 @@ final class ContainerStats {
                 return Optional.empty();
             }
             JsonNode body = JSON.readTree(response.group(2));
-            return Optional.of(new Stats(body.at("/cpu_stats/cpu_usage/total_usage").asLong(), body.at("/memory_stats/usage").asLong(), body.at("/pids_stats/current").asInt()));
+            return Optional.of(new Stats(body.at("/cpu_stats/cpu_usage/total_usage").asLong(),
+                    body.at("/memory_stats/usage").asLong(), body.at("/pids_stats/current").asInt()));
         }
     }
 }
