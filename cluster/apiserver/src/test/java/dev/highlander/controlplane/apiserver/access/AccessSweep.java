@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+
 /**
  * Asks for every verb on every resource and subresource, as each of several identities. Bodies and selectors are
  * malformed, so a request ends soon after authorization, and only that can answer 403.
@@ -52,6 +53,9 @@ final class AccessSweep {
             String granted = recorded + (who.startsWith("node:") ? NODE_EXTRAS.getOrDefault(resource, "") : "");
             if (resource.matches("pods/(exec|attach|portforward)") && !granted.contains("c")) {
                 granted = granted.replace("g", "");
+            }
+            if (who.startsWith("node:") && resource.equals("resourceslices")) {
+                granted = "";
             }
             String letters = requests.keySet().stream().map(String::valueOf).filter(granted::contains)
                     .collect(Collectors.joining());
