@@ -48,12 +48,12 @@ final class GoTypes {
     private final byte[] content;
     private final ByteBuffer file;
     private final Section section;
-    private final Map<String, Type> structs = new HashMap<>();
+    private final Map<String, GoType> structs = new HashMap<>();
 
     private record Section(long address, int offset, int size) {}
 
     /** A struct's field, with tags such as {@code json:"name,omitempty"}. */
-    record Field(String name, Type type, String tags) {
+    record Field(String name, GoType type, String tags) {
         /** The comma-separated parts of one tag; a single empty part if the field lacks the tag. */
         List<String> tag(String key) {
             Matcher tag = Pattern.compile("\\b" + key + ":\"([^\"]*)").matcher(tags);
@@ -76,7 +76,7 @@ final class GoTypes {
         section = typeSection();
         // No table lists the named structs. Each is recognized by a pointer to its fields, which follow it directly.
         for (int at = section.offset; at + NAMED_STRUCT_SIZE < section.offset + section.size; at += Long.BYTES) {
-            Type type = new Type(at);
+            GoType type = new GoType(at);
             if (type.kind() == STRUCT && type.isNamed() && follow(at + FIELDS_AT) == at + NAMED_STRUCT_SIZE) {
                 structs.put(type.name().replaceFirst("^k8s\\.io", "io.k8s"), type);
             }
@@ -84,7 +84,7 @@ final class GoTypes {
     }
 
     /** Finds a struct by its OpenAPI name, such as {@code io.k8s.api.core.v1.Pod}. */
-    Type struct(String definition) {
+    GoType struct(String definition) {
         return Objects.requireNonNull(structs.get(definition),
                 "found no struct " + definition
                         + " in the program; compare GoTypes with internal/abi of its Go version");
@@ -133,10 +133,10 @@ final class GoTypes {
     }
 
     /** A type descriptor in the file. */
-    final class Type {
+    final class GoType {
         private final int at;
 
-        private Type(int at) {
+        private GoType(int at) {
             this.at = at;
         }
 
@@ -156,8 +156,8 @@ final class GoTypes {
         }
 
         /** A pointer's target, a slice's item or a map's value. */
-        Type element() {
-            return new Type(follow(at + (kind() == MAP ? MAP_VALUE_AT : ELEMENT_AT)));
+        GoType element() {
+            return new GoType(follow(at + (kind() == MAP ? MAP_VALUE_AT : ELEMENT_AT)));
         }
 
         List<Field> fields() {
@@ -166,7 +166,7 @@ final class GoTypes {
                 int field = follow(at + FIELDS_AT) + i * FIELD_SIZE;
                 ByteBuffer name = file.duplicate().position(follow(field));
                 boolean tagged = (name.get() & NAME_HAS_TAG) != 0;
-                fields.add(new Field(nextString(name), new Type(follow(field + Long.BYTES)),
+                fields.add(new Field(nextString(name), new GoType(follow(field + Long.BYTES)),
                         tagged ? nextString(name) : ""));
             }
             return fields;

@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.tables;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.tables.GoTypes.Field;
-import dev.highlander.controlplane.apiserver.tables.GoTypes.Type;
+import dev.highlander.controlplane.apiserver.tables.GoTypes.GoType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ final class StructTables {
         return Json.mapper().valueToTree(shapes);
     }
 
-    private static void addShapes(Type struct, Map<String, Set<String>> fieldsByShape) {
+    private static void addShapes(GoType struct, Map<String, Set<String>> fieldsByShape) {
         String owner = struct.name().replaceFirst(".*\\.", "");
         for (Field field : struct.fields()) {
             String shape = RELEASED_SHAPES.getOrDefault(owner + "." + field.jsonName(), shape(field));
@@ -69,7 +69,7 @@ final class StructTables {
         if (field.tag("json").contains("omitzero")) {
             return "";
         }
-        Type type = field.type();
+        GoType type = field.type();
         if (type.kind() == GoTypes.STRUCT) {
             return NULL_IF_ZERO.contains(type.name()) ? "null" : "value";
         }
@@ -95,7 +95,7 @@ final class StructTables {
     }
 
     /** Adds a message and those of its fields, and returns its name. */
-    private String addMessage(Type type) {
+    private String addMessage(GoType type) {
         String name = type.name().replace('-', '_');
         Map<Integer, String> fields = new HashMap<>();
         if (messages.putIfAbsent(name, fields) != null) {
@@ -122,7 +122,7 @@ final class StructTables {
         return field.jsonName();
     }
 
-    private String notation(Type type) {
+    private String notation(GoType type) {
         return switch (type.kind()) {
             case GoTypes.BOOL -> "bool";
             case GoTypes.INT32 -> "int32";
