@@ -69,7 +69,9 @@ final class TokenEndpoint {
         long seconds = spec.path("expirationSeconds").asLong();
         checkLife(seconds, spec.path("expirationSeconds"));
         List<String> audiences = audiences(spec);
-
+        if (!spec.has("boundObjectRef")) {
+            spec.putNull("boundObjectRef");
+        }
         Issued issued = tokens.issue(request.namespace(), request.name(), Metadata.of(account).uid(), audiences,
                 Duration.ofSeconds(seconds), bound(spec.path("boundObjectRef"), request, registry));
         Metadata.of(wanted).node()

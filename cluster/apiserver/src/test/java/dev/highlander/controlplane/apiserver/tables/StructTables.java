@@ -23,13 +23,15 @@ final class StructTables {
             "k8s.io.apimachinery.pkg.runtime.RawExtension");
 
     /**
-    * Fields that Highlander's releases have stored in another shape than Go's. They keep it, because a stored pod template or an immutable
-    * field would otherwise differ from its unchanged manifest.
-    */
+     * Fields that Highlander's releases have given another shape than Go's. They keep it, because a stored pod template
+     * or an immutable field would otherwise differ from its unchanged manifest, and a stored policy's {@code has} would
+     * give another result for a TokenRequest.
+     */
     private static final Map<String, String> RELEASED_SHAPES = Map.of("LocalObjectReference.name", "value",
             "GRPCAction.service", "value", "ProjectedVolumeSource.sources", "", "TypedLocalObjectReference.apiGroup",
             "pointer", "TypedObjectReference.apiGroup", "pointer", "AzureFilePersistentVolumeSource.secretNamespace",
-            "pointer", "CSINodeDriver.topologyKeys", "", "ResourcePolicyRule.namespaces", "");
+            "pointer", "CSINodeDriver.topologyKeys", "", "ResourcePolicyRule.namespaces", "",
+            "TokenRequestSpec.boundObjectRef", "", "TokenRequestSpec.expirationSeconds", "pointer");
 
     private final GoTypes types;
     private final JsonNode definitions;
