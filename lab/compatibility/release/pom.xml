@@ -186,5 +186,12 @@
       <artifactId>highlander-test-support</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The releases up to 0.7.0 are compiled against this class path, and need it. -->
+    <dependency>
+      <groupId>com.github.docker-java</groupId>
+      <artifactId>docker-java-transport-zerodep</artifactId>
+      <version>${docker-java.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
