@@ -54,11 +54,6 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
-      <artifactId>highlander-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.highlander</groupId>
       <artifactId>highlander-test-support</artifactId>
       <scope>test</scope>
     </dependency>
@@ -79,4 +74,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The launcher compiles no tests. Without these, it can compile this module and the cluster at the same time. -->
+      <id>test-cluster</id>
+      <activation>
+        <property>
+          <name>!build.quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.highlander</groupId>
+          <artifactId>highlander-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
