@@ -57,8 +57,11 @@ public final class CronHealth {
             return Optional.empty();
         }
         for (Run run : state.unfinished()) {
+            if (notRunning(state, run, warnings) != null) {
+                continue;
+            }
             Fault overdue = StalledRuns.overdue(state, run, longestSuccess);
-            if (overdue != null && notRunning(state, run, warnings) == null) {
+            if (overdue != null) {
                 return Optional.of(overdue);
             }
         }

@@ -279,7 +279,8 @@ public record Run(Job job) {
         return requireNonNullElseGet(job.getStatus(), JobStatus::new);
     }
 
-    String runName() {
+    /** The name of its run, which is that of the first Job. */
+    public String runName() {
         String first = state().name();
         return first.isEmpty() ? name() : first;
     }

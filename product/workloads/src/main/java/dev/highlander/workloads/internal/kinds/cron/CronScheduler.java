@@ -42,7 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 
-/** Applies what {@link CronRules} decide. The cache only tells that there is work; a write rests on Jobs and pods read from the API server. */
+/** Applies what {@link CronRules} decide. The cache only tells that there is work; a change of a run rests on Jobs and pods read from the API server. */
 record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
         RunRecorder recorder, QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
@@ -95,9 +95,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         if (expected.action.isEmpty()) {
             return idle(cached, expected);
         }
-        // Runs that have piled up miss every time. That starts and deletes nothing, so it is not worth seconds of listing.
-        if (cached.runs().size() > MANY_JOBS && expected.action.get() instanceof CronAction.Miss miss) {
-            HasMetadata _ = apply(cached, snapshot.record(), miss);
+        if (isCacheEnough(expected.action.get(), cached.runs().size())) {
+            HasMetadata _ = apply(cached, snapshot.record(), expected.action.get());
             return again(Plan.SOON);
         }
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
@@ -148,6 +147,14 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             }
         }
         return again(Plan.SOON);
+    }
+
+    /**
+     * A list of thousands of Jobs and pods takes seconds, and other workloads' responses wait behind it. So with many Jobs, an action that
+     * starts, ends and deletes no run is decided from the cache.
+     */
+    static boolean isCacheEnough(CronAction action, int jobs) {
+        return jobs > MANY_JOBS && (action instanceof CronAction.Miss || action instanceof CronAction.Publish);
     }
 
     /** The next action, and why a Job that could start has to wait for its group. */

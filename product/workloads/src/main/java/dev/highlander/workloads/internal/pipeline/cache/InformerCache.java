@@ -143,8 +143,13 @@ public final class InformerCache {
 
     /** The Jobs of a cron job, {@link #withAttempts with their attempts}. */
     public List<Job> jobsOf(WorkloadKey workload) {
-        List<Job> own = ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+        List<Job> own = jobsWithoutAttempts(workload);
         return own.isEmpty() ? own : withAttempts(own, podsOf(workload));
+    }
+
+    /** The same Jobs as they are stored, which saves looking at their pods. */
+    public List<Job> jobsWithoutAttempts(WorkloadKey workload) {
+        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
     }
 
     public Optional<WorkloadRecord> record(String namespace, String name) {

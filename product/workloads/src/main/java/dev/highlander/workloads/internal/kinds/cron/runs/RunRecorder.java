@@ -128,15 +128,15 @@ public final class RunRecorder implements AutoCloseable {
 
     private void write(WorkloadKey key, PendingRuns runs) {
         List<Job> seen = runs.jobs();
-        Set<String> cached = store.current(key).stream().map(RecordedRun::name).collect(Collectors.toSet());
+        Set<String> cached = runNames(store.cache().jobsWithoutAttempts(key));
         List<Job> due = seen.stream()
-                .filter(job -> isUnrecorded(job) || !cached.contains(new Run(job).recorded().name())).toList();
+                .filter(job -> isUnrecorded(job) || !cached.contains(new Run(job).runName())).toList();
         if (due.isEmpty()) {
             return;
         }
         // The cache may lag behind a Job's creation, so only the API server can tell that it was deleted.
         List<Job> live = leader.reader().list(Job.class, runs.scope(), store.cache()::intern);
-        Set<String> existing = live.stream().map(job -> new Run(job).recorded().name()).collect(Collectors.toSet());
+        Set<String> existing = runNames(live);
         List<RecordedRun> entries = due.stream().map(job -> new Run(job).recorded())
                 .filter(run -> run.result() != RunResult.Waiting)
                 .map(run -> RunRetention.map(endIfDeleted(run, existing),
@@ -158,6 +158,10 @@ public final class RunRecorder implements AutoCloseable {
         if (full) {
             store.archive(leader.api(), key);
         }
+    }
+
+    private static Set<String> runNames(List<Job> jobs) {
+        return jobs.stream().map(job -> new Run(job).runName()).collect(Collectors.toSet());
     }
 
     /** The attempts are written even if the history was not, because retries and results depend on them. */
