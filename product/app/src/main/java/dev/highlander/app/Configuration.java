@@ -1,13 +1,12 @@
 package dev.highlander.app;
 
+import dev.highlander.controlplane.apiserver.http.pki.internal.HostName;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.document.Problem;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -48,12 +47,8 @@ public final class Configuration {
 
     /** This host's name, in lower case and without its domain. */
     public static String hostName() {
-        // getLocalHost() fails if the name does not resolve, as on many new virtual machines.
-        Path ofKernel = Path.of("/proc/sys/kernel/hostname");
         try {
-            String name = Files.isReadable(ofKernel)
-                    ? Files.readString(ofKernel).strip()
-                    : InetAddress.getLocalHost().getHostName();
+            String name = HostName.read();
             int dot = name.indexOf('.');
             return (dot < 0 ? name : name.substring(0, dot)).toLowerCase(Locale.ROOT);
         } catch (IOException e) {

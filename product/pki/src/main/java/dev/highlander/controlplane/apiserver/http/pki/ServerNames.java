@@ -1,10 +1,9 @@
 package dev.highlander.controlplane.apiserver.http.pki;
 
+import dev.highlander.controlplane.apiserver.http.pki.internal.HostName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -36,11 +35,7 @@ public final class ServerNames {
 
     private static void hostName(Set<String> names) {
         try {
-            // getLocalHost() can take seconds if DNS is broken, so prefer the kernel's value.
-            Path known = Path.of("/proc/sys/kernel/hostname");
-            String host = Files.isReadable(known)
-                    ? Files.readString(known).strip()
-                    : InetAddress.getLocalHost().getHostName();
+            String host = HostName.read();
             if (host.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?")) {
                 names.add(host);
             }
