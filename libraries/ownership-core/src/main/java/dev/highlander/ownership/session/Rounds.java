@@ -23,7 +23,7 @@ final class Rounds<T> {
     private final Supplier<CompletionStage<T>> request;
     private final TimeSource time;
     private final Duration window;
-    private final Duration patience;
+    private final Duration timeout;
 
     // Guarded by this.
     private Phase phase = Phase.RESTING;
@@ -37,13 +37,13 @@ final class Rounds<T> {
      *
      * @param request sends the shared request; never called while one is awaited
      * @param window how long a caller that is not urgent waits for others to join
-     * @param patience the timeout of a request
+     * @param timeout the timeout of a request
      */
-    Rounds(Supplier<CompletionStage<T>> request, TimeSource time, Duration window, Duration patience) {
+    Rounds(Supplier<CompletionStage<T>> request, TimeSource time, Duration window, Duration timeout) {
         this.request = request;
         this.time = time;
         this.window = window;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -96,8 +96,8 @@ final class Rounds<T> {
             isAwaited = false;
             isPressing = false;
         }
-        TimeSource.Cancellable watch = time.after(patience, () -> round.completeExceptionally(
-                new LeaseStoreException("session: no answer within " + patience.toMillis() + " ms")));
+        TimeSource.Cancellable watch = time.after(timeout, () -> round.completeExceptionally(
+                new LeaseStoreException("session: no answer within " + timeout.toMillis() + " ms")));
         var ignored = round.whenComplete((unused, ignoredFailure) -> {
             watch.cancel();
             ended();
