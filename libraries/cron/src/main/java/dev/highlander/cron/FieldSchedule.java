@@ -17,7 +17,9 @@ import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A five-field cron schedule, which is due whenever the local time matches its fields.
@@ -38,7 +40,11 @@ final class FieldSchedule implements CronSchedule {
     /** The lowest and the highest value of each field. */
     private static final int[][] RANGES = {{0, 59}, {0, 23}, {1, 31}, {1, 12}, {0, 6}};
 
+    private static final int MAX_CACHED = 16;
+
     private final ExecutionTime local;
+    /** The library's search is slow, and a scheduler asks about the same few minutes again and again. */
+    private final Map<LocalDateTime, Optional<ZonedDateTime>> nextByMinute = new ConcurrentHashMap<>();
 
     private FieldSchedule(ExecutionTime local) {
         this.local = local;
@@ -91,8 +97,7 @@ final class FieldSchedule implements CronSchedule {
         LocalDateTime from = LocalDateTime.ofInstant(after, offset);
         Instant stretch = after;
         while (stretch.isBefore(after.plus(HORIZON))) {
-            Optional<ZonedDateTime> match = local
-                    .nextExecution(from.truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC));
+            Optional<ZonedDateTime> match = nextMatch(from);
             if (match.isEmpty()) {
                 return Optional.empty();
             }
@@ -107,6 +112,14 @@ final class FieldSchedule implements CronSchedule {
             from = end.getDateTimeAfter().minusMinutes(1);
         }
         return Optional.empty();
+    }
+
+    private Optional<ZonedDateTime> nextMatch(LocalDateTime after) {
+        if (nextByMinute.size() > MAX_CACHED) {
+            nextByMinute.clear();
+        }
+        return nextByMinute.computeIfAbsent(after.truncatedTo(ChronoUnit.MINUTES),
+                minute -> local.nextExecution(minute.atZone(ZoneOffset.UTC)));
     }
 
     @Override

@@ -61,7 +61,7 @@ public final class WallClockSchedule {
      */
     public List<Instant> recent(Instant after, Instant upTo) {
         Instant from = upTo;
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 3 && from.isAfter(after); i++) {
             from = schedule.last(after, from.minus(MARGIN), zone).orElse(after);
         }
         List<Instant> times = new ArrayList<>();
