@@ -35,6 +35,7 @@ final class VersionedRequest {
     private final Kind kind;
     private @Nullable ObjectNode object;
     private @Nullable ObjectNode old;
+    private @Nullable List<Kind> equivalents;
 
     /** Presents the request in its original version. */
     VersionedRequest(AdmissionRequest request) {
@@ -63,12 +64,15 @@ final class VersionedRequest {
 
     /** The other versions in which the same objects are served. */
     List<Kind> equivalents() {
-        Kind own = request.kind();
-        return request.registry().kinds().stream()
-                .filter(other -> other.storage().collection().equals(own.storage().collection())
-                        && other.plural().equals(own.plural()) && !other.groupVersion().equals(own.groupVersion())
-                        && !other.verbs().isEmpty())
-                .toList();
+        if (equivalents == null) {
+            Kind own = request.kind();
+            equivalents = request.registry().kinds().stream()
+                    .filter(other -> other.storage().collection().equals(own.storage().collection())
+                            && other.plural().equals(own.plural()) && !other.groupVersion().equals(own.groupVersion())
+                            && !other.verbs().isEmpty())
+                    .toList();
+        }
+        return equivalents;
     }
 
     /** The AdmissionReview's {@code operation}. */
