@@ -44,8 +44,7 @@ public final class ObjectCodec {
 
     /** Like {@link #decode}, with the given revision as the resourceVersion. */
     public static ObjectNode decodeAt(Entry entry, Kind kind, Revision revision) {
-        ObjectNode stored = Json.readObject(entry.bytesAt(revision));
-        StoredTemplates.removeNullTimestamps(stored, kind);
+        ObjectNode stored = Json.readObject(served(entry.bytesAt(revision), kind));
         return kind.storage().fromStorage().apply(stored);
     }
 
@@ -95,9 +94,14 @@ public final class ObjectCodec {
         }
     }
 
-    /** Whether a kind's stored bytes can be sent without conversion. */
+    /** Whether a kind's stored bytes can be {@linkplain #served served} without decoding. */
     public static boolean isKeptAsServed(Kind kind) {
-        return kind.storage().isAsServed() && !StoredTemplates.needsDecoding(kind);
+        return kind.storage().isAsServed();
+    }
+
+    /** Removes from stored JSON, or from its tail, what is stored only for earlier releases. */
+    public static byte[] served(byte[] stored, Kind kind) {
+        return StoredTemplates.withoutNullTimestamps(stored, kind);
     }
 
     /** The kind in its storage version. */

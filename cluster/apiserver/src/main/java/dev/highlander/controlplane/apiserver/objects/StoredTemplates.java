@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +20,7 @@ import java.util.function.Consumer;
 final class StoredTemplates {
     private static final String PODS = "pods";
     private static final String TIMESTAMP = "creationTimestamp";
+    private static final byte[] NULL_TIMESTAMP = ("\"" + TIMESTAMP + "\":null").getBytes(StandardCharsets.US_ASCII);
     private static final JsonPointer USUAL = JsonPointer.compile("/spec/template");
     /** Where the objects of a collection have their pod template. A pod is its own. */
     private static final Map<String, JsonPointer> TEMPLATES = Map.of(PODS, JsonPointer.empty(), "podtemplates",
@@ -29,14 +32,6 @@ final class StoredTemplates {
 
     private StoredTemplates() {}
 
-    /**
-     * Whether a kind's stored objects must be decoded before they are served. Pods are exempt for speed, so the claim template of an
-     * ephemeral volume shows its null.
-     */
-    static boolean needsDecoding(Kind kind) {
-        return TEMPLATES.containsKey(kind.storage().collection()) && !kind.storage().collection().equals(PODS);
-    }
-
     /** Returns the stored form, in which each template has {@code creationTimestamp: null}. The argument is not changed. */
     static ObjectNode withNullTimestamps(ObjectNode object, Kind kind) {
         if (templateMetadata(object, kind).isEmpty()) {
@@ -47,13 +42,34 @@ final class StoredTemplates {
         return stored;
     }
 
-    /** Turns the stored form into the served one, in place. */
-    static void removeNullTimestamps(ObjectNode object, Kind kind) {
-        for (ObjectNode metadata : templateMetadata(object, kind)) {
-            if (metadata.path(TIMESTAMP).isNull()) {
-                metadata.remove(TIMESTAMP);
+    /**
+     * Returns the served form of stored JSON, or of its tail. Every read needs this, so it does not parse. Users' text cannot match,
+     * because a quote within a JSON string follows a backslash.
+     */
+    static byte[] withoutNullTimestamps(byte[] json, Kind kind) {
+        if (!TEMPLATES.containsKey(kind.storage().collection())) {
+            return json;
+        }
+        byte[] served = json;
+        for (int start = json.length - NULL_TIMESTAMP.length - 1; start > 0; start--) {
+            int end = start + NULL_TIMESTAMP.length;
+            if (json[end - 1] != 'l' || !Arrays.equals(json, start, end, NULL_TIMESTAMP, 0, NULL_TIMESTAMP.length)) {
+                continue;
+            }
+            // One adjacent comma goes with the field.
+            if (json[start - 1] == ',') {
+                served = cut(served, start - 1, end);
+            } else if (json[start - 1] == '{') {
+                served = cut(served, start, json[end] == ',' ? end + 1 : end);
             }
         }
+        return served;
+    }
+
+    private static byte[] cut(byte[] bytes, int start, int end) {
+        byte[] rest = Arrays.copyOf(bytes, bytes.length - (end - start));
+        System.arraycopy(bytes, end, rest, start, bytes.length - end);
+        return rest;
     }
 
     private static List<ObjectNode> templateMetadata(ObjectNode object, Kind kind) {

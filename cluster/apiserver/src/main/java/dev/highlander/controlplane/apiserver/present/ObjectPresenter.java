@@ -25,7 +25,7 @@ public final class ObjectPresenter {
     /** Encodes a stored entry, reusing its bytes if no conversion is needed. */
     public byte[] present(Kind kind, Entry entry, Representation representation) {
         if (representation.equals(Representation.JSON) && ObjectCodec.isKeptAsServed(kind)) {
-            return entry.bytes();
+            return ObjectCodec.served(entry.bytes(), kind);
         }
         return present(kind, ObjectCodec.decode(entry, kind), representation);
     }

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes watch events. A JSON frame with an object or its metadata is assembled once from the stored bytes, mostly without
+ * Encodes watch events. A JSON frame with an object or its metadata is assembled once from the stored bytes, without
  * parsing, and shared by all watchers.
  */
 public final class WatchFrames {
@@ -69,7 +69,7 @@ public final class WatchFrames {
             this.kind = kind;
             this.representation = representation;
             this.include = include;
-            this.shared = representation.encoding() != Encoding.JSON || !kind.storage().isAsServed()
+            this.shared = representation.encoding() != Encoding.JSON || !ObjectCodec.isKeptAsServed(kind)
                     ? null
                     : switch (representation.form()) {
                         case OBJECT -> objects;
@@ -103,20 +103,16 @@ public final class WatchFrames {
             if (found != null && found.is(kind, event)) {
                 return found.frame();
             }
-            boolean decoded = representation.form() == Form.OBJECT && !ObjectCodec.isKeptAsServed(kind);
-            byte[] frame = decoded ? own(event) : fromStoredBytes(event);
-            recent.set(slot, new Shared(entry(event), event.shownAt().value(), event.type(), kind, frame));
-            return frame;
-        }
-
-        private byte[] fromStoredBytes(WatchEvent event) {
+            Entry entry = entry(event);
             byte[] head = ("{\"type\":\"" + event.type() + "\",\"object\":").getBytes(StandardCharsets.US_ASCII);
-            Document document = entry(event).document();
+            Document document = entry.document();
             String revision = event.shownAt().toString();
-            return representation.form() == Form.METADATA
+            byte[] frame = representation.form() == Form.METADATA
                     ? joined(head, SplitObject.metadataOnly(document.head(), revision, document.tail()), FRAME_END)
-                    : joined(head, document.head(), revision.getBytes(StandardCharsets.US_ASCII), document.tail(),
-                            FRAME_END);
+                    : joined(head, document.head(), revision.getBytes(StandardCharsets.US_ASCII),
+                            ObjectCodec.served(document.tail(), kind), FRAME_END);
+            recent.set(slot, new Shared(entry, event.shownAt().value(), event.type(), kind, frame));
+            return frame;
         }
 
         private byte[] own(WatchEvent event) {

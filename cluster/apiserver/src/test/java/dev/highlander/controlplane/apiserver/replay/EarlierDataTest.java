@@ -46,6 +46,23 @@ class EarlierDataTest {
     }
 
     @Test
+    void aNullTimestampIsLeftOutInAnyPlaceButUsersTextStays() throws IOException {
+        String text = "Grüße {\"creationTimestamp\":null,\"creationTimestamp\":null} {\"creationTimestamp\":null}";
+        String volumes = "volumes: [{name: e, ephemeral: {volumeClaimTemplate: {metadata: {},"
+                + " spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1}}}}}}]";
+        JsonNode spec = send("POST", SETS, SET.replace("image: i}]", "image: i, args: ['" + text + "']}], " + volumes),
+                201)
+                .body().path("spec");
+        rewrite(stored("statefulsets.apps", "default", "s"), "\"labels\":{\"a\":\"b\"},\"creationTimestamp\":null",
+                "\"creationTimestamp\":null,\"labels\":{\"a\":\"b\"}");
+
+        assertThat(spec.findValues("creationTimestamp")).isEmpty();
+        assertThat(spec.at("/template/spec/containers/0/args/0").asText()).isEqualTo(text);
+        assertThat(send("GET", SETS + "/s", "{}", 200).body().path("spec")).isEqualTo(spec);
+        assertThat(send("GET", SETS, "{}", 200).body().at("/items/0/spec")).isEqualTo(spec);
+    }
+
+    @Test
     void aFieldThatWasDroppedIsStoredOnlyWithAnotherChange() throws IOException {
         ObjectNode created = send("POST", SETS, SET, 201).body();
         String withField = SET.replace("containers:", "hostnameOverride: db, containers:");
