@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 final class StoredTemplates {
     private static final String PODS = "pods";
     private static final String TIMESTAMP = "creationTimestamp";
-    private static final byte[] NULL_TIMESTAMP = ("\"" + TIMESTAMP + "\":null").getBytes(StandardCharsets.US_ASCII);
+    private static final String NULL_TIMESTAMP = "\"" + TIMESTAMP + "\":null";
     private static final JsonPointer USUAL = JsonPointer.compile("/spec/template");
     /** Where the objects of a collection have their pod template. A pod is its own. */
     private static final Map<String, JsonPointer> TEMPLATES = Map.of(PODS, JsonPointer.empty(), "podtemplates",
@@ -50,26 +50,28 @@ final class StoredTemplates {
         if (!TEMPLATES.containsKey(kind.storage().collection())) {
             return json;
         }
-        byte[] served = json;
-        for (int start = json.length - NULL_TIMESTAMP.length - 1; start > 0; start--) {
-            int end = start + NULL_TIMESTAMP.length;
-            if (json[end - 1] != 'l' || !Arrays.equals(json, start, end, NULL_TIMESTAMP, 0, NULL_TIMESTAMP.length)) {
-                continue;
-            }
+        // With this charset, a character has the index of its byte.
+        String text = new String(json, StandardCharsets.ISO_8859_1);
+        int start = text.indexOf(NULL_TIMESTAMP);
+        if (start < 0) {
+            return json;
+        }
+        ByteArrayOutputStream served = new ByteArrayOutputStream(json.length);
+        int position = 0;
+        while (start >= 0) {
+            int end = start + NULL_TIMESTAMP.length();
             // One adjacent comma goes with the field.
             if (json[start - 1] == ',') {
-                served = cut(served, start - 1, end);
+                served.write(json, position, start - 1 - position);
+                position = end;
             } else if (json[start - 1] == '{') {
-                served = cut(served, start, json[end] == ',' ? end + 1 : end);
+                served.write(json, position, start - position);
+                position = json[end] == ',' ? end + 1 : end;
             }
+            start = text.indexOf(NULL_TIMESTAMP, end);
         }
-        return served;
-    }
-
-    private static byte[] cut(byte[] bytes, int start, int end) {
-        byte[] rest = Arrays.copyOf(bytes, bytes.length - (end - start));
-        System.arraycopy(bytes, end, rest, start, bytes.length - end);
-        return rest;
+        served.write(json, position, json.length - position);
+        return served.toByteArray();
     }
 
     private static List<ObjectNode> templateMetadata(ObjectNode object, Kind kind) {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
-import dev.highlander.controlplane.apiserver.present.Representation.Encoding;
-import dev.highlander.controlplane.apiserver.present.Representation.Form;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.objects.Listing;
 import dev.highlander.controlplane.apiserver.objects.ObjectCodec;
 import dev.highlander.controlplane.apiserver.present.ObjectPresenter.IncludeObject;
+import dev.highlander.controlplane.apiserver.present.Representation.Encoding;
+import dev.highlander.controlplane.apiserver.present.Representation.Form;
 import dev.highlander.controlplane.store.Entry;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -36,7 +36,7 @@ public final class ListPresenter {
             return;
         }
         if (representation.form() == Form.METADATA && representation.encoding() == Encoding.JSON
-                && !representation.pretty() && ObjectCodec.isKeptAsServed(listing.kind())) {
+                && !representation.pretty() && listing.kind().storage().isAsServed()) {
             writeMetadata(listing, out);
             return;
         }
