@@ -83,7 +83,7 @@ class ImageConfigsTest {
             PROCESS    | suspend: false
             SERVICE    | replicas: 1
             PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]
-            CRON_JOB   | schedule: "1 * * * *"
+            CRON_JOB   | schedule: "1 * * * *", timeZone: UTC
             """)
     void aPrunedDigestIsReplacedInAllContainers(WorkloadKind kind, String fields) throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
@@ -149,7 +149,7 @@ class ImageConfigsTest {
             PROCESS    | suspend: false | ', command: [serve]'
             SERVICE    | replicas: 1    | ''
             PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}] | ''
-            CRON_JOB   | schedule: "1 * * * *" | ''
+            CRON_JOB   | schedule: "1 * * * *", timeZone: UTC | ''
             """)
     void anImageKeepsItsDigestWhenItMovesToAnInitContainerWhileItsRegistryIsDown(WorkloadKind kind, String fields,
             String command) throws Exception {
@@ -221,7 +221,7 @@ class ImageConfigsTest {
             PROCESS    | suspend: false
             SERVICE    | replicas: 1
             PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]
-            CRON_JOB   | schedule: "1 * * * *"
+            CRON_JOB   | schedule: "1 * * * *", timeZone: UTC
             """)
     void aPinIsRemovedAlthoughANodeHasAnotherImageUnderTheTag(WorkloadKind kind, String fields) throws Exception {
         String unpinned = "image: 'registry.test/web:1', args: [first], " + fields;

@@ -48,7 +48,7 @@ class UnfencedVolumeTest {
             PROCESS    | nodeLossPolicy: replace | nodeLossPolicy: replace
             SERVICE    | replicas: 1             | a lost pod is left alone
             PERSISTENT | replicas: 1             | a lost pod is left alone
-            CRON_JOB   | schedule: "1 12 * * *"  | a lost pod is left alone
+            CRON_JOB   | schedule: "1 12 * * *", timeZone: UTC | a lost pod is left alone
             """)
     void aDeclaredPodStaysUntilItsCustomResourceAcceptsLateWrites(WorkloadKind kind, String more, String warning)
             throws IOException {
