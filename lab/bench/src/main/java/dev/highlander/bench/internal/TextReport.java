@@ -63,11 +63,11 @@ public final class TextReport {
     }
 
     public static String whole(Optional<Double> value) {
-        return value.map("%,.0f"::formatted).orElse("-");
+        return value.map(number -> String.format(Locale.ROOT, "%,.0f", number)).orElse("-");
     }
 
     public static String tenths(Optional<Double> value) {
-        return value.map("%,.1f"::formatted).orElse("-");
+        return value.map(number -> String.format(Locale.ROOT, "%,.1f", number)).orElse("-");
     }
 
     public static String millis(Optional<Duration> duration) {

@@ -81,7 +81,8 @@ public final class RaftTable {
                 "after"));
         for (IdleRow row : report.idles()) {
             text.line(String.format(Locale.ROOT, "%-10s %10s %13.0f %9.0f %8d  %s%s", row.node(),
-                    row.percent().map("%.2f"::formatted).orElse("-"), IdleRow.mebibytes(row.resident()),
+                    row.percent().map(percent -> String.format(Locale.ROOT, "%.2f", percent)).orElse("-"),
+                    IdleRow.mebibytes(row.resident()),
                     IdleRow.mebibytes(row.peak()), row.threads(), row.after(), verdicts(row.aims())));
         }
         text.line("");
