@@ -38,7 +38,7 @@ build_previous_package() {
   git clone --quiet --shared . "$checkout"
   git -C "$checkout" checkout --quiet "$(sed -n 's/^last_release=\([0-9a-f]*\).*/\1/p' scripts/e2e)"
   cd "$checkout" || exit
-  mvn -B -ntp -Dbuild.quick=true -DskipTests -pl cluster/app,deploy/image -am package
+  mvn -B -ntp -DskipTests -Dtest.compile.skip=true -pl cluster/app,deploy/image -am package
   logs=$checkout build_package
 }
 
