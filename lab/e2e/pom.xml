@@ -70,7 +70,7 @@
 
   <build>
     <plugins>
-      <!-- A dependency on test-support would also bring its JUnit listeners and default timeout. -->
+      <!-- Compiles a few classes of test-support. A dependency would also bring its JUnit listeners and default timeout. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -80,8 +80,16 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.build.testSourceDirectory}</root>
-                <root>${maven.multiModuleProjectDirectory}/build/test-support/src/main/java/dev/highlander/testsupport/attempts</root>
+                <root>${maven.multiModuleProjectDirectory}/build/test-support/src/main/java</root>
               </compileSourceRoots>
+              <testIncludes>
+                <include>dev/highlander/e2e/**/*.java</include>
+                <include>dev/highlander/testsupport/attempts/*.java</include>
+                <include>dev/highlander/testsupport/ChildProcesses.java</include>
+                <include>dev/highlander/testsupport/Tier.java</include>
+                <include>dev/highlander/testsupport/Tools.java</include>
+                <include>dev/highlander/testsupport/Waits.java</include>
+              </testIncludes>
             </configuration>
           </execution>
         </executions>

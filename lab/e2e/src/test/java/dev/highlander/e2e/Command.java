@@ -1,5 +1,6 @@
 package dev.highlander.e2e;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,8 +23,8 @@ public record Command(List<String> words, int exitCode, String output, String er
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);
             Path out = Files.createTempFile("e2e", ".out");
             Path err = Files.createTempFile("e2e", ".err");
-            Process process = new ProcessBuilder(words).redirectInput(in.toFile()).redirectOutput(out.toFile())
-                    .redirectError(err.toFile()).start();
+            Process process = ChildProcesses.start(new ProcessBuilder(words).redirectInput(in.toFile())
+                    .redirectOutput(out.toFile()).redirectError(err.toFile()));
             try {
                 if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
                     throw new AssertionError(words + " did not end in " + TIMEOUT_MINUTES + " minutes");

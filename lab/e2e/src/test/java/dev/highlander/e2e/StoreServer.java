@@ -1,5 +1,6 @@
 package dev.highlander.e2e;
 
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -18,9 +19,9 @@ final class StoreServer implements AutoCloseable {
     private final Process process;
 
     private StoreServer(Path directory, int port, String commandLine) throws IOException {
-        process = new ProcessBuilder(commandLine.split(" ")).directory(directory.toFile()).redirectErrorStream(true)
-                .redirectOutput(Path.of(System.getProperty("e2e.logs"), directory.getFileName() + ".log").toFile())
-                .start();
+        Path log = Path.of(System.getProperty("e2e.logs"), directory.getFileName() + ".log");
+        process = ChildProcesses.start(new ProcessBuilder(commandLine.split(" ")).directory(directory.toFile())
+                .redirectErrorStream(true).redirectOutput(log.toFile()));
         Cluster.await("a server on port " + port).ignoreExceptions().until(() -> {
             try (Socket socket = new Socket(Cluster.NODE_ADDRESS, port)) {
                 return socket.isConnected();

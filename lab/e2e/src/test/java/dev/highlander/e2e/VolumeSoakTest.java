@@ -3,6 +3,7 @@ package dev.highlander.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.e2e.Database.Version;
+import dev.highlander.testsupport.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,10 +45,11 @@ class VolumeSoakTest {
 
     private static int soak(Cluster cluster) throws IOException, InterruptedException {
         String minutes = System.getProperty("e2e.minutes", "");
-        Process soak = new ProcessBuilder("./highlander", "bench", "soak", "--kubernetes", cluster.folder().toString(),
-                "--minutes", minutes.isEmpty() ? "60" : minutes, "--seed", System.getProperty("e2e.from"), "--timeline",
-                Path.of(System.getProperty("e2e.logs"), "soak-timeline.txt").toString()).redirectErrorStream(true)
-                .start();
+        Path timeline = Path.of(System.getProperty("e2e.logs"), "soak-timeline.txt");
+        ProcessBuilder command = new ProcessBuilder("./highlander", "bench", "soak", "--kubernetes",
+                cluster.folder().toString(), "--minutes", minutes.isEmpty() ? "60" : minutes, "--seed",
+                System.getProperty("e2e.from"), "--timeline", timeline.toString());
+        Process soak = ChildProcesses.start(command.redirectErrorStream(true));
         try (BufferedReader output = soak.inputReader()) {
             output.lines().forEach(System.out::println);
             return soak.waitFor();
