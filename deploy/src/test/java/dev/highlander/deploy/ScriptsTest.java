@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -96,11 +98,7 @@ class ScriptsTest {
 
     @Test
     void buildingTheLabLeavesTheFilesOfUpAlone() throws Exception {
-        program(jdk.resolve("bin/java"), "echo \"$@\"");
-        program(home.resolve("bin/mvn"), """
-                for folder in cluster/app/target/highlander lab/app/target/highlander; do
-                  mkdir -p $folder/lib && touch $folder/untrained && echo "$*" >$folder/lib/app.jar
-                done""");
+        letBuildsSucceed();
         String jarOfUp = "target/launcher/cluster/lib/app.jar";
         assertThat(run("./highlander up", 0)).contains("building Highlander", jarOfUp);
         program(home.resolve("lab/bench/src/main/changed"), "");
@@ -109,6 +107,30 @@ class ScriptsTest {
 
         assertThat(home.resolve(jarOfUp)).content(UTF_8).contains("-pl cluster/app");
         assertThat(run("./highlander up", 0)).doesNotContain("building");
+    }
+
+    @Test
+    void theFullImageGetsTheCurrentLab() throws Exception {
+        letBuildsSucceed();
+        String image = "./highlander image --tar image.tar";
+        assertThat(run(image, 0)).contains("building Highlander", "building the benchmarks", "ImageCommand --tar");
+        assertThat(run(image, 0)).doesNotContain("building");
+
+        Path source = home.resolve("lab/bench/src/main/changed");
+        program(source, "");
+        Instant built = Files.getLastModifiedTime(home.resolve("target/launcher/lab/built")).toInstant();
+        Files.setLastModifiedTime(source, FileTime.from(built.plusSeconds(1)));
+
+        assertThat(run(image, 0)).contains("building the benchmarks").doesNotContain("building Highlander");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"image --tar image.tar --product", "image --help", "dist --out release"})
+    void theProductImageAndAReleaseNeedNoLab(String arguments) throws Exception {
+        letBuildsSucceed();
+
+        assertThat(run("./highlander " + arguments, 0)).contains("building Highlander")
+                .doesNotContain("building the benchmarks");
     }
 
     @ParameterizedTest
@@ -140,6 +162,16 @@ class ScriptsTest {
         "localhost/a --charts localhost:1/b, expected a path on localhost"})
     void aReleaseRefusesAPlaceThatCannotHoldTheChart(String arguments, String message) throws Exception {
         assertThat(run("scripts/release --registry " + arguments, 2)).contains(message);
+    }
+
+    /** Maven writes its arguments into each build's only jar, and Java prints its arguments. */
+    private void letBuildsSucceed() throws IOException {
+        program(home.resolve("bin/uname"), "echo Linux");
+        program(jdk.resolve("bin/java"), "echo \"$@\"");
+        program(home.resolve("bin/mvn"), """
+                for folder in cluster/app/target/highlander lab/app/target/highlander; do
+                  mkdir -p $folder/lib && touch $folder/untrained && echo "$*" >$folder/lib/app.jar
+                done""");
     }
 
     private String run(String command, int exitCode) throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ record Checkout(Path home) {
         return jars("cluster");
     }
 
-    /** The jars of product, cluster and lab. */
+    /** The jars of product, cluster and lab. The launcher builds them only for the full image. */
     Path allJars() {
         return jars("lab");
     }

@@ -72,10 +72,7 @@ final class StartupCache {
     /** Runs the controller, until it leads and its first pod runs, against a cluster in another process, on this machine's JDK. */
     private int trainController(Recording recording, Path data, Path log) throws IOException, InterruptedException {
         Path clusterLog = checkout.work().resolve("training-cluster.log");
-        Process cluster = start(List.of(HostPlatform.tool("java"), "@" + Edition.FULL.options(checkout),
-                "-XX:TieredStopAtLevel=1", "-cp", classPath(checkout.allJars(), checkout.allJars()), MAIN, "up",
-                "--data-dir", data.toString(), "--controllers", "0", "--runtime", "simulated", "--api-port", "0"),
-                clusterLog);
+        Process cluster = start(clusterCommand(checkout, data), clusterLog);
         try {
             await(cluster, clusterLog, "Ctrl-C");
             Process controller = start(recording.command(MAIN, "controller", "--storage-type", "lease", "--kubeconfig",
@@ -89,6 +86,14 @@ final class StartupCache {
         } finally {
             stop(cluster);
         }
+    }
+
+    /** The command for the training's cluster. It needs no jar of the lab, which is not built for a product image. */
+    static List<String> clusterCommand(Checkout checkout, Path data) throws IOException {
+        Path jars = checkout.clusterJars();
+        return List.of(HostPlatform.tool("java"), "@" + Edition.FULL.options(checkout), "-XX:TieredStopAtLevel=1",
+                "-cp", classPath(jars, jars), MAIN, "up", "--data-dir", data.toString(), "--controllers", "0",
+                "--runtime", "simulated", "--api-port", "0");
     }
 
     private Process start(List<String> command, Path log) throws IOException {
