@@ -26,7 +26,7 @@ record Checkout(Path home) {
     }
 
     /** The jars of product, cluster and lab. The launcher builds them only for the full image. */
-    Path allJars() {
+    Path labJars() {
         return jars("lab");
     }
 

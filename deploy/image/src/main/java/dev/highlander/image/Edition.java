@@ -11,7 +11,7 @@ enum Edition {
     FULL;
 
     Path jars(Checkout checkout) {
-        return this == PRODUCT ? checkout.productJars() : checkout.allJars();
+        return this == PRODUCT ? checkout.productJars() : checkout.labJars();
     }
 
     /** The file with the JVM's options. */
