@@ -10,7 +10,6 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.history.Tenure;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.report.PodFacts;
@@ -194,7 +193,7 @@ public final class WorkloadLogs {
         try {
             if (pod.isPresent()) {
                 return new Log(attempt.pod(), 1,
-                        read(pod.get(), attempt.container(), LogTail.isPrevious(pod.get(), attempt), part));
+                        read(pod.get(), attempt.container(), Attempts.hasPreviousLog(pod.get(), attempt), part));
             }
         } catch (KubernetesClientException e) {
             if (!attempt.result().hasEnded() || part.container.isPresent()) {
@@ -259,7 +258,8 @@ public final class WorkloadLogs {
                 || part.container.equals(found.map(pod -> new PodFacts(pod).mainName()));
         boolean nodeLacksIt = part.previous
                 ? found.filter(pod -> new PodFacts(pod).restartsInPlace() > 0).isEmpty()
-                : found.filter(pod -> !Attempts.of(pod, Optional.empty()).isEmpty()).isEmpty();
+                : found.filter(pod -> Attempts.current(pod).isPresent() || Attempts.lastEnded(pod).isPresent())
+                        .isEmpty();
         if (!saved.id().isEmpty() && ofMain && nodeLacksIt && part.pod.map(saved.pod()::equals).orElse(true)) {
             String ending = saved.time() + " highlander: " + describe(saved);
             return new Log(saved.pod(), pods.size(), text(saved.log(), List.of(ending), part));

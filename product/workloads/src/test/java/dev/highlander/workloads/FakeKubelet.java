@@ -91,6 +91,14 @@ final class FakeKubelet {
         }
     }
 
+    /** Reports only afterwards that the first init container had failed once, and that its retry has succeeded. */
+    void reportInitRetry(Pod pod, int code) {
+        patchStatus(pod, """
+                {'initContainerStatuses':[{'name':'%s','image':'i','imageID':'','restartCount':1,'ready':true,
+                  'state':{'terminated':{'exitCode':0}},'lastState':{'terminated':{'exitCode':%s,'finishedAt':'%s'}}}]}
+                """.formatted(pod.getSpec().getInitContainers().getFirst().getName(), code, clock.instant()));
+    }
+
     /** As under memory pressure or at a node shutdown: the program exits with 0, and the pod stays. */
     void evict(Pod pod) {
         end(pod, 0, "Succeeded", ",{'type':'DisruptionTarget','status':'True','reason':'TerminationByKubelet'}");

@@ -9,6 +9,7 @@ import dev.highlander.resources.custom.WorkloadProcess;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.history.Tenure;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ProcessExitsTest {
     private static final String SIDECAR = "template: {spec: {containers: [{name: main}, {name: injected, image: proxy}]}}";
+    private static final String INIT = "template: {spec: {initContainers: [{name: prepare, image: app}], containers: [{name: main}]}}";
 
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();
@@ -71,12 +73,20 @@ class ProcessExitsTest {
         cluster.kubelet.exit(start(SIDECAR), 7);
         cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2);
 
-        try (InputStream log = cluster.leader().logs().open(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"),
-                new WorkloadLogs.Part(Optional.empty(), Optional.empty(), true, Optional.empty(), Optional.empty(),
-                        Optional.empty(), false))
-                .text()) {
-            assertThat(new String(log.readAllBytes(), StandardCharsets.UTF_8)).contains("pod p-pod exited with code 7");
-        }
+        assertThat(previousLog()).contains("pod p-pod exited with code 7");
+    }
+
+    @Test
+    void anInitContainersFailureIsReportedAlthoughItsRetryHasSucceededAlready() throws IOException {
+        cluster.kubelet.reportInitRetry(start("restartPolicy: OnFailure, " + INIT), 3);
+        String failure = "init container prepare exited with code 3";
+        cluster.until("it is saved and announced",
+                () -> cluster.history("process.").lastExit().message().equals(failure)
+                        && cluster.all(Event.class).stream().anyMatch(event -> event.getMessage().endsWith(failure)));
+
+        assertThat(previousLog()).contains("pod p-pod exited with code 3");
+        assertThat(cluster.status("p").healthy()).isTrue();
+        assertThat(cluster.status("p").lastError()).isEmpty();
     }
 
     @Test
@@ -143,6 +153,15 @@ class ProcessExitsTest {
         cluster.leader().orders().restart(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"));
         cluster.until("it starts afresh",
                 () -> cluster.status("p").healthy() && cluster.status("p").failuresInRow() == 0);
+    }
+
+    private String previousLog() throws IOException {
+        try (InputStream log = cluster.leader().logs().open(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"),
+                new WorkloadLogs.Part(Optional.empty(), Optional.empty(), true, Optional.empty(), Optional.empty(),
+                        Optional.empty(), false))
+                .text()) {
+            return new String(log.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private Pod start(String more) {

@@ -185,7 +185,7 @@ public abstract class AttemptTable {
                 .toList();
         assertTrue(counters.stream().anyMatch(
                 line -> line.contains("result=\"" + expected.result) && line.contains("cause=\"" + expected.cause)),
-                counters::toString);
+                () -> "no such attempt among " + counters + "; the workload is " + get(status + "/detail"));
         if (row.kind == Kind.CronJob) {
             assertHas(status + "/detail", "\"outcome\":\"" + expected.result,
                     "\"healthy\":" + (expected == Ending.SUCCESS || expected == Ending.STOP));

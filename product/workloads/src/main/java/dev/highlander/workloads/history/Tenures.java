@@ -197,6 +197,7 @@ final class Tenures {
         Optional<Instant> finished = exit == null ? Optional.empty() : time(exit.getFinishedAt());
         if (exit != null && finished.isPresent() && entry.tenure.to().isEmpty()) {
             Optional<Attempt> attempt = Attempts.of(pod.pod(), Optional.empty()).stream()
+                    .filter(each -> each.container().equals(pod.mainName()))
                     .filter(each -> each.finishedAt().equals(exit.getFinishedAt())).findFirst();
             boolean stopped = attempt.filter(each -> each.result() == RunResult.Interrupted).isPresent();
             entry.tenure = entry.tenure.ended(finished, State.ENDED,

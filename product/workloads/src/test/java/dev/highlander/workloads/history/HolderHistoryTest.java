@@ -13,6 +13,7 @@ import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
@@ -48,6 +49,18 @@ class HolderHistoryTest {
         tenures.pod(pod("p", "1", 3, running(30), exited(20, 25)), "");
         assertThat(lines(31)).containsExactly("p-pod@7 1..? ENDED UNRELATED Restarted",
                 "p-pod@7 20..25 ENDED MISSED Error", "p-pod@7 30..? ONGOING DIRECT");
+    }
+
+    @Test
+    void aTenureDoesNotTakeTheCauseOfAnInitContainerThatFailedInTheSameSecond() {
+        Pod pod = pod("p", "1", 0, exited(5, 5), NONE);
+        pod.getStatus().setInitContainerStatuses(List.of(new ContainerStatusBuilder().withName("prepare")
+                .withRestartCount(1).withLastState(exited(5, 5))
+                .withNewState().withNewTerminated().withExitCode(0).endTerminated().endState().build()));
+        tenures.pod(pod, "");
+
+        assertThat(tenures.list(at(9))).singleElement().extracting(Tenure::message).asString()
+                .startsWith("main exited");
     }
 
     @Test

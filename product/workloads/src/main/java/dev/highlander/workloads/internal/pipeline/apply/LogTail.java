@@ -65,11 +65,6 @@ public final class LogTail implements AutoCloseable {
                 attempt.output().indexOf(' ') + 1);
     }
 
-    /** Whether an attempt's log is what the kubelet calls the previous one. */
-    public static boolean isPrevious(Pod pod, Attempt attempt) {
-        return Attempts.current(pod).filter(current -> !current.id().equals(attempt.id())).isPresent();
-    }
-
     /** Waits until the pod can be deleted without losing the log, or for the {@link #TIMEOUT}. */
     public void awaitSecured() {
         await(attempt.result().hasEnded() ? ended : opened, TIMEOUT);
@@ -150,8 +145,8 @@ public final class LogTail implements AutoCloseable {
     private InputStream open(KubernetesClient client, Pod pod, String part)
             throws IOException, ExecutionException, InterruptedException {
         HttpClient http = client.getHttpClient();
-        String query = "/log?timestamps=true&container=" + attempt.container() + "&previous=" + isPrevious(pod, attempt)
-                + "&" + part;
+        String query = "/log?timestamps=true&container=" + attempt.container() + "&previous="
+                + Attempts.hasPreviousLog(pod, attempt) + "&" + part;
         CompletableFuture<HttpResponse<InputStream>> request = http.sendAsync(http.newHttpRequestBuilder()
                 .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + ObjectName.of(pod).path() + query)
                 .forStreaming().build(), InputStream.class);

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.attempt;
 
 import static java.util.Objects.requireNonNullElse;
-import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
@@ -37,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  * <li>The main container decides, or the init container beyond which the pod has not come.
+ * <li>An init container's failure is an attempt of its own, also after its retry has succeeded.
  * <li>A program that was told to stop has not succeeded, whatever its exit code.
  * <li>A program that had ended before that keeps its own outcome, however late its node reports it.
  * </ol>
@@ -61,27 +61,23 @@ public final class Attempts {
     private final int restarts;
 
     private Attempts(Pod pod, Optional<Job> job) {
-        this.pod = new PodFields(pod);
-        this.status = requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+        this(new PodFields(pod), job, decidingContainer(new PodFields(pod)));
+    }
+
+    private Attempts(PodFields pod, Optional<Job> job, Optional<ContainerStatus> containerStatus) {
+        this.pod = pod;
+        this.status = pod.status();
         this.job = job;
-        List<ContainerStatus> inits = status.getInitContainerStatuses().stream().filter(init -> !isSidecar(pod, init))
-                .toList();
-        String main = this.pod.mainName();
-        this.containerStatus = inits.stream()
-                .filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
-                .min(Comparator.comparing(init -> exit(init.getState()).isEmpty()))
-                .or(() -> status.getContainerStatuses().stream().filter(each -> main.equals(each.getName()))
-                        .findFirst());
-        this.container = containerStatus.map(ContainerStatus::getName).orElse(main);
-        this.restarts = this.pod.restartsInPlace()
-                + inits.stream().mapToInt(init -> requireNonNullElse(init.getRestartCount(), 0)).sum();
+        this.containerStatus = containerStatus;
+        this.container = containerStatus.map(ContainerStatus::getName).orElse(pod.mainName());
+        this.restarts = pod.restartsInPlace() + pod.initStatuses().stream().mapToInt(Attempts::restartCount).sum();
     }
 
     /** The current attempt of a pod, after the one before it if the pod has restarted in place. A pod that has yet to start has none. */
     public static List<Attempt> of(Pod pod, Optional<Job> job) {
         Attempts attempts = new Attempts(pod, job);
         Optional<Attempt> current = attempts.current();
-        return Stream.concat(attempts.previous(current).stream(), current.stream()).toList();
+        return Stream.concat(attempts.previous(current.isPresent()).stream(), current.stream()).toList();
     }
 
     /** The attempt that runs, or has ended and is not about to be restarted. */
@@ -89,13 +85,21 @@ public final class Attempts {
         return new Attempts(pod, Optional.empty()).current();
     }
 
+    /** The last attempt that has ended. An init container's failure is left out once its retry has succeeded, as it no longer explains the pod's state. */
     public static Optional<Attempt> lastEnded(Pod pod) {
-        return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
+        Attempts attempts = new Attempts(pod, Optional.empty());
+        Optional<Attempt> current = attempts.current();
+        return current.filter(attempt -> attempt.result().hasEnded()).or(() -> attempts.lastExit(current.isPresent()));
+    }
+
+    /** Whether an attempt's container has started again, so that the attempt's log is what the kubelet calls the previous one. */
+    public static boolean hasPreviousLog(Pod pod, Attempt attempt) {
+        return ofContainer(pod, attempt).current().filter(current -> !current.id().equals(attempt.id())).isPresent();
     }
 
     /** What an attempt's program has left as its termination message. That is output, so the attempt's cause omits it. */
     public static String terminationMessage(Pod pod, Attempt attempt) {
-        Attempts attempts = new Attempts(pod, Optional.empty());
+        Attempts attempts = ofContainer(pod, attempt);
         ContainerStatus status = attempts.containerStatus.orElse(null);
         if (status == null) {
             return "";
@@ -128,6 +132,12 @@ public final class Attempts {
         return exit(container.getState()).filter(end -> isByGate(pod, container.getName(), end)).isPresent();
     }
 
+    /** The view of the container in which an attempt ran. */
+    private static Attempts ofContainer(Pod pod, Attempt attempt) {
+        PodFields fields = new PodFields(pod);
+        return new Attempts(fields, Optional.empty(), fields.containerStatus(attempt.container()));
+    }
+
     private Optional<Attempt> current() {
         if (StartClaim.isWithdrawn(pod.pod())) {
             return Optional.empty();
@@ -140,12 +150,39 @@ public final class Attempts {
                                 .with(RunResult.Running, Cause.None, PodNotice.PROCESSES_REMAIN.messageOf(pod.pod()))));
     }
 
-    /** While a container waits for its restart, the kubelet has not counted that restart yet. */
-    private Optional<Attempt> previous(Optional<Attempt> current) {
-        return containerStatus.filter(each -> !Objects.equals(each.getState(), each.getLastState()))
-                .flatMap(each -> exit(each.getLastState()))
-                .filter(_ -> current.isEmpty() || restarts > 0)
-                .map(end -> namingServer(exited(end, current.isEmpty() ? restarts : restarts - 1)));
+    /**
+     * The exit that has caused the pod's last restart. A node restarts a container at once after its first failure, so the controller may first see the
+     * pod when an init container has failed and succeeded already.
+     */
+    private Optional<Attempt> previous(boolean hasStarted) {
+        if (containerStatus.filter(Attempts::hasRunBefore).isPresent()) {
+            return lastExit(hasStarted);
+        }
+        for (ContainerStatus init : pod.initStatuses().reversed()) {
+            if (hasRunBefore(init)) {
+                return new Attempts(pod, job, Optional.of(init)).lastExit(true);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The attempt in the container's {@code lastState}. While a container waits for its restart, the kubelet has not counted that restart yet. */
+    private Optional<Attempt> lastExit(boolean hasRestarted) {
+        ContainerStatus shown = containerStatus.orElse(null);
+        if (shown == null || Objects.equals(shown.getState(), shown.getLastState())) {
+            return Optional.empty();
+        }
+        ContainerStateTerminated end = exit(shown.getLastState()).orElse(null);
+        int index = hasRestarted ? restarts - 1 : restarts;
+        if (end == null || index < 0) {
+            return Optional.empty();
+        }
+        Attempt attempt = exited(end, index);
+        // After a reboot, an init container that had succeeded runs again.
+        if (attempt.result() == RunResult.Succeeded && !container.equals(pod.mainName())) {
+            return Optional.empty();
+        }
+        return Optional.of(namingServer(attempt));
     }
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
@@ -267,10 +304,19 @@ public final class Attempts {
                         .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));
     }
 
-    private static boolean isSidecar(Pod pod, ContainerStatus init) {
-        return pod.getSpec() != null && pod.getSpec().getInitContainers().stream()
-                .anyMatch(container -> container.getName().equals(init.getName())
-                        && "Always".equals(container.getRestartPolicy()));
+    /** An init container that has failed, else the first that has not succeeded, else the main container. */
+    private static Optional<ContainerStatus> decidingContainer(PodFields pod) {
+        return pod.initStatuses().stream().filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
+                .min(Comparator.comparing(init -> exit(init.getState()).isEmpty()))
+                .or(() -> pod.containerStatus(pod.mainName()));
+    }
+
+    private static boolean hasRunBefore(ContainerStatus container) {
+        return restartCount(container) > 0 || exit(container.getLastState()).isPresent();
+    }
+
+    private static int restartCount(ContainerStatus container) {
+        return requireNonNullElse(container.getRestartCount(), 0);
     }
 
     static Optional<ContainerStateTerminated> exit(@Nullable ContainerState state) {

@@ -4,8 +4,10 @@ import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Null-safe reads of the pod fields from which {@link Attempts} decides outcomes. It interprets none of them. */
 public record PodFields(Pod pod) {
@@ -36,5 +38,25 @@ public record PodFields(Pod pod) {
 
     public int restartsInPlace() {
         return mainStatus().map(ContainerStatus::getRestartCount).orElse(0);
+    }
+
+    PodStatus status() {
+        return pod.getStatus() == null ? new PodStatus() : pod.getStatus();
+    }
+
+    /** The statuses of the init containers in their order, without sidecars. */
+    List<ContainerStatus> initStatuses() {
+        return status().getInitContainerStatuses().stream().filter(init -> !isSidecar(init)).toList();
+    }
+
+    Optional<ContainerStatus> containerStatus(String name) {
+        return Stream.concat(status().getInitContainerStatuses().stream(), status().getContainerStatuses().stream())
+                .filter(container -> name.equals(container.getName())).findFirst();
+    }
+
+    private boolean isSidecar(ContainerStatus init) {
+        return pod.getSpec() != null && pod.getSpec().getInitContainers().stream()
+                .anyMatch(container -> container.getName().equals(init.getName())
+                        && "Always".equals(container.getRestartPolicy()));
     }
 }
