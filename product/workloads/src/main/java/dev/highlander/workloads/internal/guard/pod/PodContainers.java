@@ -67,7 +67,7 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
                 : metadata.getAnnotations().getOrDefault(PASSIVE, ""));
     }
 
-    static boolean isSidecar(Container initContainer) {
+    public static boolean isSidecar(Container initContainer) {
         return "Always".equals(initContainer.getRestartPolicy());
     }
 

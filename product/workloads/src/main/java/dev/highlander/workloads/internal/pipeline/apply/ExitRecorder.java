@@ -12,8 +12,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Saves the cause and the output of a failed attempt in the workload's record, before its pod goes. */
 public record ExitRecorder(KubernetesClient client) {
@@ -26,7 +24,8 @@ public record ExitRecorder(KubernetesClient client) {
     /** The history with the newest failure. A success counts too if the pod will be deleted to stop a sidecar. */
     public RunHistory withLastExit(List<Pod> pods, RunHistory history) {
         RunHistory.Exit known = history.lastExit();
-        return pods.stream().flatMap(ExitRecorder::lastEnded)
+        return pods.stream()
+                .flatMap(pod -> Attempts.lastEndedInAnyContainer(pod).map(attempt -> new Ended(pod, attempt)).stream())
                 .filter(ended -> ended.attempt.exitCode() >= 0 && !ended.pod.isMarkedForDeletion())
                 .filter(ended -> ended.attempt.result() == RunResult.Failed
                         || ended.attempt.result() == RunResult.TimedOut
@@ -35,12 +34,6 @@ public record ExitRecorder(KubernetesClient client) {
                 .max(Comparator.comparing(Ended::time).thenComparing(ended -> ended.attempt.id()))
                 .filter(ended -> !ended.time().isBefore(Timestamps.orEpoch(known.time())))
                 .map(ended -> history.with(exit(ended, known))).orElse(history);
-    }
-
-    /** Unlike {@link Attempts#lastEnded}, this includes the failure of an init container that has succeeded since. */
-    private static Stream<Ended> lastEnded(Pod pod) {
-        return Attempts.of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded())
-                .limit(1).map(attempt -> new Ended(pod, attempt));
     }
 
     private RunHistory.Exit exit(Ended ended, RunHistory.Exit known) {

@@ -19,7 +19,6 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.Comparator;
@@ -54,23 +53,29 @@ public final class Attempts {
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
 
     private final PodFields pod;
-    private final PodStatus status;
     private final Optional<Job> job;
+    private final List<ContainerStatus> inits;
     private final String container;
     private final Optional<ContainerStatus> containerStatus;
     private final int restarts;
 
     private Attempts(Pod pod, Optional<Job> job) {
-        this(new PodFields(pod), job, decidingContainer(new PodFields(pod)));
+        this.pod = new PodFields(pod);
+        this.job = job;
+        this.inits = this.pod.initStatuses();
+        this.restarts = this.pod.restartsInPlace() + inits.stream().mapToInt(Attempts::restartCount).sum();
+        this.containerStatus = decidingContainer(this.pod, inits);
+        this.container = containerStatus.map(ContainerStatus::getName).orElse(this.pod.mainName());
     }
 
-    private Attempts(PodFields pod, Optional<Job> job, Optional<ContainerStatus> containerStatus) {
-        this.pod = pod;
-        this.status = pod.status();
-        this.job = job;
-        this.containerStatus = containerStatus;
-        this.container = containerStatus.map(ContainerStatus::getName).orElse(pod.mainName());
-        this.restarts = pod.restartsInPlace() + pod.initStatuses().stream().mapToInt(Attempts::restartCount).sum();
+    /** Reads another container of the same pod. */
+    private Attempts(Attempts ofPod, String container) {
+        this.pod = ofPod.pod;
+        this.job = ofPod.job;
+        this.inits = ofPod.inits;
+        this.restarts = ofPod.restarts;
+        this.containerStatus = pod.containerStatus(container);
+        this.container = container;
     }
 
     /** The current attempt of a pod, after the one before it if the pod has restarted in place. A pod that has yet to start has none. */
@@ -89,7 +94,13 @@ public final class Attempts {
     public static Optional<Attempt> lastEnded(Pod pod) {
         Attempts attempts = new Attempts(pod, Optional.empty());
         Optional<Attempt> current = attempts.current();
-        return current.filter(attempt -> attempt.result().hasEnded()).or(() -> attempts.lastExit(current.isPresent()));
+        return current.filter(attempt -> attempt.result().hasEnded())
+                .or(() -> attempts.fromLastState(current.isPresent()));
+    }
+
+    /** The last attempt that has ended, even if it is the failure of an init container whose retry has succeeded. */
+    public static Optional<Attempt> lastEndedInAnyContainer(Pod pod) {
+        return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
     }
 
     /** Whether an attempt's container has started again, so that the attempt's log is what the kubelet calls the previous one. */
@@ -132,10 +143,9 @@ public final class Attempts {
         return exit(container.getState()).filter(end -> isByGate(pod, container.getName(), end)).isPresent();
     }
 
-    /** The view of the container in which an attempt ran. */
+    /** Reads the container in which an attempt ran. */
     private static Attempts ofContainer(Pod pod, Attempt attempt) {
-        PodFields fields = new PodFields(pod);
-        return new Attempts(fields, Optional.empty(), fields.containerStatus(attempt.container()));
+        return new Attempts(new Attempts(pod, Optional.empty()), attempt.container());
     }
 
     private Optional<Attempt> current() {
@@ -154,26 +164,26 @@ public final class Attempts {
      * The exit that has caused the pod's last restart. A node restarts a container at once after its first failure, so the controller may first see the
      * pod when an init container has failed and succeeded already.
      */
-    private Optional<Attempt> previous(boolean hasStarted) {
+    private Optional<Attempt> previous(boolean hasCurrent) {
         if (containerStatus.filter(Attempts::hasRunBefore).isPresent()) {
-            return lastExit(hasStarted);
+            return fromLastState(hasCurrent);
         }
-        for (ContainerStatus init : pod.initStatuses().reversed()) {
+        for (ContainerStatus init : inits.reversed()) {
             if (hasRunBefore(init)) {
-                return new Attempts(pod, job, Optional.of(init)).lastExit(true);
+                return new Attempts(this, init.getName()).fromLastState(true);
             }
         }
         return Optional.empty();
     }
 
     /** The attempt in the container's {@code lastState}. While a container waits for its restart, the kubelet has not counted that restart yet. */
-    private Optional<Attempt> lastExit(boolean hasRestarted) {
+    private Optional<Attempt> fromLastState(boolean restartIsCounted) {
         ContainerStatus shown = containerStatus.orElse(null);
         if (shown == null || Objects.equals(shown.getState(), shown.getLastState())) {
             return Optional.empty();
         }
         ContainerStateTerminated end = exit(shown.getLastState()).orElse(null);
-        int index = hasRestarted ? restarts - 1 : restarts;
+        int index = restartIsCounted ? restarts - 1 : restarts;
         if (end == null || index < 0) {
             return Optional.empty();
         }
@@ -196,7 +206,8 @@ public final class Attempts {
         }
         Attempt attempt = attempt(restarts, "", "", NO_EXIT_CODE);
         return containerStatus.flatMap(each -> problem(each.getState())).map(problem -> subject() + " " + problem)
-                .or(() -> Optional.of("pod failed" + detail(status.getReason()) + detail(status.getMessage()))
+                .or(() -> Optional
+                        .of("pod failed" + detail(pod.status().getReason()) + detail(pod.status().getMessage()))
                         .filter(_ -> pod.ended()))
                 .map(message -> attempt.with(RunResult.Failed, Cause.StartFailed, message));
     }
@@ -305,8 +316,8 @@ public final class Attempts {
     }
 
     /** An init container that has failed, else the first that has not succeeded, else the main container. */
-    private static Optional<ContainerStatus> decidingContainer(PodFields pod) {
-        return pod.initStatuses().stream().filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
+    private static Optional<ContainerStatus> decidingContainer(PodFields pod, List<ContainerStatus> inits) {
+        return inits.stream().filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
                 .min(Comparator.comparing(init -> exit(init.getState()).isEmpty()))
                 .or(() -> pod.containerStatus(pod.mainName()));
     }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.attempt;
 
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -57,6 +58,6 @@ public record PodFields(Pod pod) {
     private boolean isSidecar(ContainerStatus init) {
         return pod.getSpec() != null && pod.getSpec().getInitContainers().stream()
                 .anyMatch(container -> container.getName().equals(init.getName())
-                        && "Always".equals(container.getRestartPolicy()));
+                        && PodContainers.isSidecar(container));
     }
 }
