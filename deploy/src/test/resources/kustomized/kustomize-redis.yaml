@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# c1f5a6fb96df1dfee0ec2e09bae0d339414a20a84e7f17d42c019bb2d1bc916b
+# 20492eb0d7d6507c0cb652da333c5f9913d1022b6e5e01b22b177cd79536e556
 apiVersion: v1
 kind: Namespace
 metadata:

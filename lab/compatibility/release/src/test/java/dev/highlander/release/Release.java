@@ -14,9 +14,10 @@ enum Release {
     V0_4_0("f16b66e4b9259bfe613f6587d1666b510d09f952"),
     V0_5_0("945ba73ac798bb68e94334f1519ebe44f2b6647f"),
     V0_6_0("91dee41a4338fb9205fbe14f91f8f6abf64954d7"),
-    V0_7_0("c2036315e221918eb4a1354dc590ef4ed7beda0e");
+    V0_7_0("c2036315e221918eb4a1354dc590ef4ed7beda0e"),
+    V0_8_0("1e9c3f113ecc24b3af0cb2ad763dba52246aded0");
 
-    static final Release LATEST = V0_7_0;
+    static final Release LATEST = V0_8_0;
 
     private final String commit;
 

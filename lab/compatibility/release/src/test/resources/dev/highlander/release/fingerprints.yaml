@@ -68,6 +68,8 @@ workloads:
       guard: {passive: [proxy], prePull: true}
     - &host {name: host, user: shop, envFile: /etc/shop.env, workingDir: /srv, script: {commands: [one, two]}, resources: {cpuLimit: 500m, memoryLimit: 1Gi}}
     - {<<: *host, name: guarded-host, guard: {}}
+    - {<<: *host, name: failover-host, failover: true, server: one}
+    - {<<: *host, name: pinned-host, server: one, startAtBoot: true}
   cronJobs:
     - {<<: *least, schedule: "* * * * *"}
     - {<<: *command, schedule: "@daily", suspend: true}
@@ -84,6 +86,8 @@ workloads:
     - {<<: *least, name: grouped, schedule: "@hourly", concurrencyGroup: database, jitter: 5m, script: {strict: true, commands: ["a | b"]}}
     - {<<: *host, schedule: "@daily", backoffLimit: 2, retryDelay: 1m, parameters: {REGION: all}}
     - {<<: *host, name: concurrent-host, schedule: "@daily", concurrencyPolicy: Allow}
+    - {<<: *host, name: failover-host, schedule: "@daily", failover: true, notifyOnOutput: true}
+    - {<<: *host, name: concurrent-failover-host, schedule: "@daily", failover: true, concurrencyPolicy: Allow}
   services:
     - {<<: *least, name: least-service, replicas: 1}
     - {<<: *command, name: command-service, replicas: 1, suspend: true}
