@@ -14,6 +14,7 @@ import dev.highlander.workloads.internal.pipeline.notify.LoopbackReceiver;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
 import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.List;
@@ -185,6 +186,29 @@ class NotificationsTest {
 
         assertThat(cluster.all(WorkloadRecord.class)).filteredOn("metadata.name", "notifications.default")
                 .extracting("metadata.namespace").containsExactly("kube-system");
+    }
+
+    @Test
+    void aLeaderWithAnOlderFileReportsAFinishedTimeAsPossiblyMissedAndDoesNotRepeatIt() {
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: backup, image: app, args: [work], timeZone: UTC, schedule: '1 12 * * *'}"));
+        cluster.lead();
+        var _ = cluster.standby();
+        cluster.until("it is scheduled", () -> !cluster.all(CronJob.class).isEmpty());
+        cluster.pass(Duration.ofSeconds(40));
+        cluster.kubelet.exit(started(1), 0);
+        cluster.leader().configure(List.of());
+        cluster.until("it is removed", () -> cluster.all(CronJob.class).isEmpty()
+                && cluster.history("cronjob.backup").schedule().cursor().isEmpty());
+
+        cluster.stopLeader();
+        cluster.lead();
+        tickUntil(() -> !events().isEmpty() || cluster.kubelet.started("work").size() > 1);
+
+        assertThat(cluster.kubelet.started("work")).hasSize(1);
+        assertThat(events()).containsExactly("backup RunMissed");
+        assertThat(hook.to("json").getFirst().body()).contains("possibly missed")
+                .containsPattern("highlander run default/backup --from \\S+T12:01:00Z --to \\S+T12:01:00Z");
     }
 
     private void inject(String yaml) {

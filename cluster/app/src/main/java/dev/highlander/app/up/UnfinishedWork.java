@@ -76,7 +76,7 @@ final class UnfinishedWork {
         LostTimes lost = LostTimes.of(Json.mapper().convertValue(record.get("spec"), RunHistory.class), until,
                 ZoneId.systemDefault());
         for (TimeRange range : lost.ranges()) {
-            backfills.add("highlander run " + workload + " --from " + range.first() + " --to " + range.last());
+            backfills.add(range.backfillCommand(workload));
         }
         if (!lost.ranges().isEmpty()) {
             record.set("spec", Json.mapper().valueToTree(lost.history()));

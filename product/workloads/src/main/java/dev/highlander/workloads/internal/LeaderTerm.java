@@ -90,6 +90,9 @@ public final class LeaderTerm implements AutoCloseable {
     }
 
     public void start() {
+        if (!context.settings.singleServer()) {
+            context.desired.beginTerm();
+        }
         context.leases.subscribeAndReplay(leaseListener);
         context.leases.start(context.settings.namespace());
         starter.start();

@@ -38,6 +38,11 @@ public record TimeRange(Instant first, Instant last, Source source) {
                 || (time.isAfter(first) && !time.isAfter(last) && isNext(time.minusSeconds(1), time));
     }
 
+    /** The command that runs its times, for a workload given as {@code NAMESPACE/NAME}. */
+    public String backfillCommand(String workload) {
+        return "highlander run " + workload + " --from " + first + " --to " + last;
+    }
+
     /** Its times, oldest first. */
     public Stream<Instant> times() {
         return Stream.iterate(Optional.of(first), time -> time.filter(it -> !it.isAfter(last)).isPresent(),

@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal.pipeline.apply;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -14,6 +13,7 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.internal.backlog.Backlogs;
+import dev.highlander.workloads.internal.backlog.FirstSchedule;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.FailureCount;
@@ -36,12 +36,12 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,7 +108,7 @@ public final class RecordStore {
     public RunHistory observe(Scope scope, Optional<WorkloadRecord> record, Optional<Rendering> rendering,
             Optional<ProcessWork> work,
             List<HasMetadata> objects, GuardReport guard,
-            Optional<Instant> declaredAt, Instant now) {
+            Function<CronJobSpec, Optional<FirstSchedule>> firstSchedule, Instant now) {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
@@ -121,20 +121,17 @@ public final class RecordStore {
                             guard,
                             now));
         }
-        return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
-                .map(cron -> cronHistory(key, record, (CronJob) cron))
-                .or(() -> declaredAt
-                        .filter(_ -> stored.schedule().cursor().isEmpty() && !imported.containsKey(key.toString()))
-                        .flatMap(since -> rendering
-                                .map(it -> stored.with(firstSchedule((CronJobSpec) it.spec(), since)))))
-                .orElse(stored);
-    }
-
-    /** Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due. */
-    private static Schedule firstSchedule(CronJobSpec spec, Instant since) {
-        return new Schedule(spec.template().suspend() ? "" : CrontabSyntax.forKubernetes(spec.schedule()),
-                spec.timeZone().orElse(""),
-                since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
+        for (HasMetadata object : objects) {
+            if (object instanceof CronJob cron && scope.owns(cron)) {
+                return cronHistory(key, record, cron);
+            }
+        }
+        if (!stored.schedule().cursor().isEmpty() || imported.containsKey(key.toString()) || rendering.isEmpty()
+                || !(rendering.get().spec() instanceof CronJobSpec spec)) {
+            return stored;
+        }
+        // Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due.
+        return firstSchedule.apply(spec).map(first -> stored.with(first.schedule())).orElse(stored);
     }
 
     private Completion completion(Scope scope, Completion stored, Optional<String> desired, Optional<ProcessWork> work,

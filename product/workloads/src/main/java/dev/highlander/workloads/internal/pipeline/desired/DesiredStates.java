@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.pipeline.desired;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Origin;
 import dev.highlander.resources.ResourceReference;
 import dev.highlander.resources.Workload;
@@ -9,6 +10,8 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
+import dev.highlander.workloads.internal.backlog.FirstSchedule;
+import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.cache.ReferencedResources;
 import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
@@ -50,6 +53,10 @@ public final class DesiredStates {
     private volatile Map<WorkloadKey, Set<WorkloadKey>> referrers = Map.of();
 
     private final Map<WorkloadKey, Parsed> parsed;
+    /** The times that {@link #firstSchedule} has given up. */
+    private final Map<WorkloadKey, TimeRange> possiblyMissed;
+    /** Until when another controller may have led, with another config file. */
+    private volatile Instant othersLedUntil = Instant.MIN;
     private volatile boolean evacuated;
     /** Whether objects from a config file are removed when this file has no entry for them. */
     private volatile boolean prune = true;
@@ -67,6 +74,7 @@ public final class DesiredStates {
         this.clock = clock;
         this.overrides = overrides;
         this.parsed = memory.newMap();
+        this.possiblyMissed = memory.newMap();
         this.cache = cache;
         this.references = references;
     }
@@ -101,6 +109,26 @@ public final class DesiredStates {
     /** When this controller loaded the present spec of an entry of the config file; empty if a custom resource supplies it. */
     public Optional<Instant> configuredAt(WorkloadKey key) {
         return entry(key).filter(entry -> entry.reference().isEmpty()).map(_ -> configuredAt.get(key));
+    }
+
+    /** Notes that this controller begins to lead now, perhaps after another. */
+    public void beginTerm() {
+        othersLedUntil = clock.instant();
+    }
+
+    /** The schedule of an entry of the config file that has no record. It starts no time before this leader's term. */
+    public Optional<FirstSchedule> firstSchedule(WorkloadKey key, CronJobSpec spec) {
+        Optional<Instant> since = configuredAt(key);
+        if (since.isEmpty()) {
+            return Optional.empty();
+        }
+        FirstSchedule first = FirstSchedule.of(spec, since.get(), othersLedUntil);
+        first.possiblyMissed().ifPresent(times -> possiblyMissed.put(key, times));
+        return Optional.of(first);
+    }
+
+    public Optional<TimeRange> possiblyMissed(WorkloadKey key) {
+        return Optional.ofNullable(possiblyMissed.get(key));
     }
 
     public void pruneFileWorkloads(boolean allowed) {

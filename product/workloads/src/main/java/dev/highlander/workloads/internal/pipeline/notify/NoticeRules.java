@@ -121,8 +121,12 @@ final class NoticeRules {
     private void checkSchedule() {
         long time = seen.missed().time();
         if (time > mark.missed() && (time >= horizon || seen.missed().current())) {
-            Notice missed = Notice.of(NoticeType.RunMissed, seen.workload(), time,
-                    "no run started for the scheduled time " + Instant.ofEpochSecond(time), "");
+            String backfill = seen.missed().backfill();
+            String cause = backfill.isEmpty()
+                    ? "no run started for the scheduled time " + Instant.ofEpochSecond(time)
+                    : "times before this leader took over were possibly missed, because the job has no record;"
+                            + " if they did not run, use `" + backfill + "`";
+            Notice missed = Notice.of(NoticeType.RunMissed, seen.workload(), time, cause, "");
             String activeRun = seen.missed().activeRun();
             raise(activeRun.isEmpty() ? missed : missed.withRemark("run " + activeRun + " had not ended"));
         }

@@ -22,9 +22,10 @@ record Observation(String workload, Health health, String cause, List<RecordedRu
      * The last scheduled time that was missed. It is {@code current} until a run starts on time.
      *
      * @param activeRun a run that had not ended at that time; empty if there is none
+     * @param backfill if an earlier leader may have run the times after all, the command that runs them; else empty
      */
-    record Missed(long time, boolean current, String activeRun) {
-        static final Missed NONE = new Missed(0, false, "");
+    record Missed(long time, boolean current, String activeRun, String backfill) {
+        static final Missed NONE = new Missed(0, false, "", "");
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkloads;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
@@ -115,15 +116,20 @@ public final class WorkloadObserver {
     private Observation.Missed missed(WorkloadKey key, WorkloadMark mark, RunHistory history) {
         long time = seconds(store.records().lastMissed(key));
         boolean current = !history.schedule().missed().isEmpty();
+        TimeRange unknown = desired.possiblyMissed(key).orElse(null);
+        if (unknown != null && unknown.last().getEpochSecond() == time) {
+            return new Observation.Missed(time, current, "",
+                    unknown.backfillCommand(key.namespace() + "/" + key.name()));
+        }
         if (time > mark.missed()) {
             for (RecordedRun run : store.current(key)) {
                 if (seconds(run.startedAt()) < time
                         && (run.result() == RunResult.Running || seconds(run.finishedAt()) > time)) {
-                    return new Observation.Missed(time, current, run.name());
+                    return new Observation.Missed(time, current, run.name(), "");
                 }
             }
         }
-        return new Observation.Missed(time, current, "");
+        return new Observation.Missed(time, current, "", "");
     }
 
     private static Health health(WorkloadStatus status, List<Pod> pods) {

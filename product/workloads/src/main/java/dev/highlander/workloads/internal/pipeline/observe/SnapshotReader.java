@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.observe;
 
+import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Origin;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -7,6 +8,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.backlog.FirstSchedule;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
@@ -30,6 +32,7 @@ import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -100,7 +103,7 @@ public final class SnapshotReader {
         Optional<WorkloadRecord> record = records.record(key);
         RunHistory history = records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects,
                 guard,
-                declaredAt(key, desired, resource, previous),
+                spec -> firstSchedule(key, spec, desired, resource, previous),
                 now);
         if (key.kind() == WorkloadKind.CRON_JOB && !exists && hasNameClash(previous)) {
             // The CronJob that has its name may be the one that it replaces, so the times until now are not due.
@@ -145,18 +148,21 @@ public final class SnapshotReader {
         return status.conditions().stream().anyMatch(condition -> condition.reason().equals(Reason.NameClash.name()));
     }
 
-    /** Since when a cron job has been declared as it is, unless it has run or was edited after its first reconciliation. */
-    private Optional<Instant> declaredAt(WorkloadKey key, DesiredState desired, Optional<WorkloadResource> resource,
-            WorkloadStatus previous) {
-        if (key.kind() != WorkloadKind.CRON_JOB || !previous.lastScheduleTime().isEmpty()) {
+    /** Counts from when a cron job was declared as it is, unless it has run or was edited after its first reconciliation. */
+    private Optional<FirstSchedule> firstSchedule(WorkloadKey key, CronJobSpec spec, DesiredState desired,
+            Optional<WorkloadResource> resource, WorkloadStatus previous) {
+        if (!previous.lastScheduleTime().isEmpty()) {
             return Optional.empty();
         }
-        return desired.valid().flatMap(workload -> workload.origin() instanceof Origin.CustomResource
-                ? resource.map(HasMetadata::getMetadata)
-                        .filter(metadata -> previous.observedGeneration() == 0
-                                || Objects.equals(metadata.getGeneration(), 1L))
-                        .flatMap(metadata -> Timestamps.parse(metadata.getCreationTimestamp()))
-                : desiredStates.configuredAt(key));
+        if (!(desired.valid().orElseThrow().origin() instanceof Origin.CustomResource)) {
+            return desiredStates.firstSchedule(key, spec);
+        }
+        ObjectMeta metadata = resource.map(HasMetadata::getMetadata).orElse(null);
+        if (metadata == null || (previous.observedGeneration() != 0 && !Objects.equals(metadata.getGeneration(), 1L))) {
+            return Optional.empty();
+        }
+        return Timestamps.parse(metadata.getCreationTimestamp())
+                .map(created -> FirstSchedule.of(spec, created, created));
     }
 
     public Scope scope(WorkloadKey key, OptionalLong epoch) {

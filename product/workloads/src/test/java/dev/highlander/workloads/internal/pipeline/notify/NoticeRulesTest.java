@@ -126,7 +126,7 @@ class NoticeRulesTest {
 
     @Test
     void aStuckRunIsReportedBesideOtherProblemsAndItsReminderHasThePresentCause() {
-        missed = new Observation.Missed(now, true, "a-1");
+        missed = new Observation.Missed(now, true, "a-1", "");
         assertThat(after(5, Health.RUN_STUCK)).containsExactly(NoticeType.RunMissed);
         assertThat(changes.getLast().cause()).endsWith("run a-1 had not ended");
         assertThat(after(30, Health.RUN_STUCK)).containsExactly(NoticeType.RunStuck);
