@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -222,5 +223,31 @@ abstract class CustomResourceContract {
         GenericKubernetesResource toy = transport.client().genericKubernetesResources("testkit.example.org/v1", "Toy")
                 .inNamespace("default").withName("k").get();
         assertThat(toy.<Integer>get("spec", "size")).isEqualTo(4);
+    }
+
+    @Test
+    void anInformerSeesAFieldThatItsCrdGainsLater() {
+        declareIntegerField("other");
+        direct().resource(Toy.of("a", 1)).create();
+        try (var informer = toys().inform()) {
+            direct().resource(Toy.of("b", 1)).create();
+            await().until(() -> informer.getStore().list().size() == 2);
+
+            declareIntegerField("size");
+            direct().resource(Toy.of("c", 90)).create();
+
+            Toy seen = await().until(() -> informer.getStore().getByKey("default/c"), Objects::nonNull);
+            assertThat(seen.getSpec().size).isEqualTo(90);
+        }
+    }
+
+    /** Replaces the schema with one that has this field and {@code color}. */
+    private void declareIntegerField(String name) {
+        transport.cluster().client().apiextensions().v1().customResourceDefinitions()
+                .withName("toys.testkit.example.org").patch(PatchContext.of(PatchType.JSON), """
+                        [{"op": "replace", "path": "/spec/versions/0/schema/openAPIV3Schema",
+                          "value": {"type": "object", "properties": {"spec": {"type": "object",
+                            "properties": {"color": {"type": "string"}, "%s": {"type": "integer"}}}}}}]"""
+                        .formatted(name));
     }
 }

@@ -63,6 +63,8 @@ final class CrdController implements AutoCloseable {
     private final Revision atStart;
     /** The parts of each CRD that name conflict checks need. Used only by the controller thread. */
     private final Map<String, ObjectNode> heads = new HashMap<>();
+    /** The version of each CRD that is served. It has a hash, as a restored database can repeat a generation. Used only by the controller thread. */
+    private final Map<String, String> served = new HashMap<>();
     private volatile boolean closed;
     // The revision up to which CRDs have been processed. Written while holding this object's monitor.
     private volatile Revision seen = Revision.ZERO;
@@ -172,7 +174,7 @@ final class CrdController implements AutoCloseable {
             }
             // Deletions may have been missed, or the database rolled back.
             heads.keySet().stream().filter(name -> view.get(new Key(COLLECTION, "", name)) == null)
-                    .forEach(registry::remove);
+                    .forEach(this::stopServing);
             heads.clear();
             // Collect all names first, to detect conflicts. Full CRDs are large, so parse them twice instead of keeping
             // them.
@@ -187,7 +189,7 @@ final class CrdController implements AutoCloseable {
                 for (Event event : watch.poll(Duration.ofMillis(200), 64)) {
                     if (event.current() == null) {
                         heads.remove(event.key().name());
-                        registry.remove(event.key().name());
+                        stopServing(event.key().name());
                     } else {
                         reconcile(Json.readObject(event.current().bytes()));
                     }
@@ -229,11 +231,20 @@ final class CrdController implements AutoCloseable {
     }
 
     private void serve(String name, ObjectNode definition) {
-        if (CustomKinds.isEstablished(definition)) {
+        String version = definition.at("/metadata/uid").asText() + "/" + Metadata.of(definition).generation() + "/"
+                + definition.path("spec").hashCode();
+        if (!CustomKinds.isEstablished(definition)) {
+            stopServing(name);
+        } else if (!version.equals(served.get(name))) {
+            // Only for a new spec, because new kinds end the watches of the old ones.
             registry.put(name, customKinds.of(definition));
-        } else {
-            registry.remove(name);
+            served.put(name, version);
         }
+    }
+
+    private void stopServing(String name) {
+        served.remove(name);
+        registry.remove(name);
     }
 
     /** Deletes the custom resources of a terminating CRD, then removes its cleanup finalizer. */
@@ -259,7 +270,7 @@ final class CrdController implements AutoCloseable {
         });
         if (store.view().get(new Key(COLLECTION, "", name)) == null) {
             // Unregister now instead of on the deletion event, because the delete request is about to return.
-            registry.remove(name);
+            stopServing(name);
         }
     }
 

@@ -41,7 +41,8 @@ public final class Endpoints {
             ApiServerOptions options, RequestMetrics metrics, RemoteApis others, AvailabilityKeeper available) {
         ObjectPresenter objects = new ObjectPresenter(options.clock());
         ResultWriter results = new ResultWriter(objects);
-        WatchEndpoint watches = new WatchEndpoint(verbs, new WatchFrames(options.clock()), options.time(),
+        WatchEndpoint watches = new WatchEndpoint(verbs, registry, consistency, new WatchFrames(options.clock()),
+                options.time(),
                 options.random());
         Subresources subresources = new Subresources(new ScaleEndpoint(verbs),
                 new PodEndpoint(verbs, new PodLogs(options.nodes()), new LogArchiveEndpoint(cluster, options.nodes()),

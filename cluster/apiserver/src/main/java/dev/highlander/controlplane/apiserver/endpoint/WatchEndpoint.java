@@ -1,6 +1,9 @@
 package dev.highlander.controlplane.apiserver.endpoint;
 
 import dev.highlander.controlplane.apiserver.http.Exchange;
+import dev.highlander.controlplane.apiserver.kinds.Kind;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.Consistency;
 import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
 import dev.highlander.controlplane.apiserver.objects.WatchEvent;
 import dev.highlander.controlplane.apiserver.objects.WatchFeed;
@@ -16,7 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Streams watch events as HTTP lines or WebSocket messages, until the watch times out or either side closes it. */
+/** Streams watch events as HTTP lines or WebSocket messages, until the watch times out, its CRD changes, or either side closes it. */
 final class WatchEndpoint {
     private static final Duration BOOKMARK_EVERY = Duration.ofMinutes(1);
     private static final Duration LAST_BOOKMARK = Duration.ofSeconds(2);
@@ -24,12 +27,17 @@ final class WatchEndpoint {
     private static final int GONE = 410;
 
     private final ObjectVerbs verbs;
+    private final Registry registry;
+    private final Consistency consistency;
     private final WatchFrames frames;
     private final TimeSource time;
     private final RandomGenerator random;
 
-    WatchEndpoint(ObjectVerbs verbs, WatchFrames frames, TimeSource time, RandomGenerator random) {
+    WatchEndpoint(ObjectVerbs verbs, Registry registry, Consistency consistency, WatchFrames frames, TimeSource time,
+            RandomGenerator random) {
         this.verbs = verbs;
+        this.registry = registry;
+        this.consistency = consistency;
         this.frames = frames;
         this.time = time;
         this.random = random;
@@ -58,7 +66,7 @@ final class WatchEndpoint {
         }
         try (feed) {
             exchange.onClose(feed::close);
-            send(session, exchange, response, sink -> follow(feed, session, options, sink));
+            send(session, exchange, response, sink -> follow(request, feed, session, options, sink));
         }
     }
 
@@ -83,7 +91,8 @@ final class WatchEndpoint {
         sink.flush();
     }
 
-    private void follow(WatchFeed feed, WatchFrames.Session session, ListOptions options, Sink sink)
+    private void follow(RequestInfo.Resource request, WatchFeed feed, WatchFrames.Session session, ListOptions options,
+            Sink sink)
             throws IOException {
         Duration lifetime = options.timeout() != null
                 ? options.timeout()
@@ -99,6 +108,9 @@ final class WatchEndpoint {
         try {
             while (!feed.isClosed()) {
                 List<WatchEvent> events = feed.next(interval.minus(time.since(marked)));
+                if (isOutdated(request) && !areDeletions(events)) {
+                    return; // the client resumes, and gets these events with the new schema
+                }
                 for (WatchEvent event : events) {
                     sink.write(session.frame(event));
                 }
@@ -117,6 +129,22 @@ final class WatchEndpoint {
         } finally {
             end.cancel();
         }
+    }
+
+    /** Whether the CRD's spec has changed since the watch began. The old schema would prune its new fields. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean isOutdated(RequestInfo.Resource request) {
+        Kind kind = request.kind();
+        if (!kind.custom()) {
+            return false;
+        }
+        consistency.awaitDefinition(request);
+        return registry.snapshot().find(kind.group(), kind.version(), kind.plural()) != kind;
+    }
+
+    /** A client could not resume for the last events of a deleted CRD. */
+    private static boolean areDeletions(List<WatchEvent> events) {
+        return !events.isEmpty() && events.stream().allMatch(event -> event.type() == WatchEvent.Type.DELETED);
     }
 
     /** Writes the frames of one watch. */

@@ -51,6 +51,11 @@ public final class Consistency {
         return store.view().revision();
     }
 
+    /** Waits until the registry reflects this server's copy of the CRD that a request is about. */
+    public void awaitDefinition(RequestInfo.Resource request) {
+        definitions.accept(request);
+    }
+
     /** Waits for the store unconditionally. Fails as {@link #await} does. */
     public void catchUp() {
         try {
