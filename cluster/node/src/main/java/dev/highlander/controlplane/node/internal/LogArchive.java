@@ -137,7 +137,7 @@ public final class LogArchive implements AutoCloseable {
             long target = retention.maxBytes() - headroom;
             long size = new LogSweep(root, running).run(clock.instant().minus(retention.maxAge()), target, shortage);
             room.addAndGet(Math.max(0, target - size));
-        } catch (IOException | UncheckedIOException e) {
+        } catch (UncheckedIOException e) {
             log.warn("cannot delete old logs directory={} error=\"{}\"", root, e.toString());
         }
     }

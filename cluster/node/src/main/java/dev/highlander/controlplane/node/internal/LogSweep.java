@@ -2,7 +2,6 @@ package dev.highlander.controlplane.node.internal;
 
 import dev.highlander.controlplane.node.files.FileTree;
 import java.io.IOException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -17,7 +16,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>Delete the segments that are too old.
  * <li>While the rest is too large, delete the oldest segment of the largest workload.
- * <li>While the disk is low, go on in the same way, but leave each workload its newest segment.
+ * <li>While the disk is low, go on in the same way, but leave each workload its newest segment, and all together a
+ *     twentieth of the size limit. Another program may have filled the disk, and these logs tell what came of that.
  * </ol>
  *
  * @param running supplies the folders of the running attempts
@@ -36,35 +35,56 @@ import org.slf4j.LoggerFactory;
 record LogSweep(Path root, Supplier<Set<Path>> running) {
     /** An empty file in a workload's folder, with the modification time of the newest segment that was deleted. */
     static final String DELETED_UNTIL = "deleted-until";
+    private static final int FLOOR_DIVISOR = 20;
     private static final Logger log = LoggerFactory.getLogger(LogSweep.class);
 
     /** Returns the disk space that the logs take afterwards. {@code shortage} is how many bytes the disk needs. */
-    long run(Instant oldest, long maxBytes, long shortage) throws IOException {
+    long run(Instant oldest, long maxBytes, long shortage) {
         List<Workload> workloads = new ArrayList<>();
         for (Path folder : workloadFolders()) {
             Workload workload = new Workload(folder, running);
-            workload.expireAndMeasure(oldest);
+            try {
+                workload.expireAndMeasure(oldest);
+            } catch (IOException e) {
+                warn(folder, e);
+            }
             workloads.add(workload);
         }
         long before = size(workloads);
         shrink(workloads, maxBytes, false);
-        shrink(workloads, before - shortage, true);
+        shrink(workloads, Math.max(before - shortage, maxBytes / FLOOR_DIVISOR), true);
         return size(workloads);
     }
 
-    private List<Path> workloadFolders() throws IOException {
-        if (!Files.isDirectory(root)) {
-            return List.of();
-        }
-        // The root may be a link to another disk.
-        try (Stream<Path> found = Files.find(root, 3,
-                (path, file) -> file.isDirectory() && root.relativize(path).getNameCount() == 3,
-                FileVisitOption.FOLLOW_LINKS)) {
-            return found.toList();
-        }
+    private List<Path> workloadFolders() {
+        List<Path> namespaces = subfolders(List.of(root));
+        List<Path> kinds = subfolders(namespaces);
+        return subfolders(kinds);
     }
 
-    private static void shrink(List<Workload> workloads, long target, boolean keepNewest) throws IOException {
+    /** Follows links, because the root may lead to another disk. */
+    private static List<Path> subfolders(List<Path> parents) {
+        List<Path> found = new ArrayList<>();
+        for (Path parent : parents) {
+            try {
+                for (String name : FileTree.names(parent)) {
+                    if (!name.equals("lost+found") && Files.isDirectory(parent.resolve(name))) {
+                        found.add(parent.resolve(name));
+                    }
+                }
+            } catch (IOException e) {
+                warn(parent, e);
+            }
+        }
+        return found;
+    }
+
+    /** One folder's error must not keep the other logs from being deleted. */
+    private static void warn(Path folder, IOException error) {
+        log.warn("cannot delete old logs directory={} error=\"{}\"", folder, error.toString());
+    }
+
+    private static void shrink(List<Workload> workloads, long target, boolean keepNewest) {
         Queue<Workload> largestFirst = new PriorityQueue<>(
                 Comparator.comparingLong((Workload workload) -> workload.bytes).reversed());
         largestFirst.addAll(workloads);
@@ -72,9 +92,13 @@ record LogSweep(Path root, Supplier<Set<Path>> running) {
         while (excess > 0 && !largestFirst.isEmpty()) {
             Workload largest = largestFirst.remove();
             long before = largest.bytes;
-            if (largest.deleteOldest(keepNewest)) {
-                excess -= before - largest.bytes;
-                largestFirst.add(largest);
+            try {
+                if (largest.deleteOldest(keepNewest)) {
+                    excess -= before - largest.bytes;
+                    largestFirst.add(largest);
+                }
+            } catch (IOException e) {
+                warn(largest.folder, e);
             }
         }
     }

@@ -88,10 +88,32 @@ class LogArchiveTest {
         Path older = write("a", 0, 2);
         List<Path> newest = List.of(write("a", 2, 3), write("b", 0, 3));
 
-        sweep(Instant.MIN, Long.MAX_VALUE, 1L << 30);
+        sweep(Instant.MIN, 20 * LogFiles.DISK_BLOCK, 1L << 30);
 
         assertThat(older).doesNotExist();
         assertThat(newest).allSatisfy(log -> assertThat(LogFiles.numbers(log)).containsExactly(2L));
+    }
+
+    @Test
+    void aLowDiskLeavesATwentiethOfTheSizeLimit() throws Exception {
+        Path log = write("a", 0, 9);
+
+        sweep(Instant.MIN, 100 * LogFiles.DISK_BLOCK, 1L << 30);
+
+        assertThat(LogFiles.numbers(log)).containsExactly(5L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void aFolderThatCannotBeReadDoesNotStopTheSweep() throws Exception {
+        Path expired = write("b", 0, 1);
+        for (String job : List.of("a", "c")) {
+            Path segment = LogFiles.path(Files.createDirectories(folder(job, 0)), 0);
+            Files.createSymbolicLink(segment, segment);
+        }
+
+        sweep(day(5), Long.MAX_VALUE, 0);
+
+        assertThat(expired).doesNotExist();
     }
 
     @Test
