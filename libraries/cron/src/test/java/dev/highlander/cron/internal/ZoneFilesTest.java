@@ -93,6 +93,17 @@ class ZoneFilesTest {
         assertThat(files.rules(BOGOTA)).isEqualTo(BOGOTA.getRules());
     }
 
+    @Test
+    void aZoneWithoutAFileGetsOneWarningUnlessItsOffsetIsFixed() {
+        List<String> warnings = new ArrayList<>();
+        ZoneFiles files = new ZoneFiles(directory, warnings::add);
+        for (String name : List.of("Canada/Pacific", "Canada/Pacific", "UTC")) {
+            assertThat(files.rules(ZoneId.of(name))).isEqualTo(ZoneId.of(name).getRules());
+        }
+
+        assertThat(warnings).singleElement().asString().contains("Canada/Pacific", "tzdata-legacy");
+    }
+
     private static String run(String program, List<String> arguments) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(program).redirectErrorStream(true);
         builder.command().addAll(arguments);
