@@ -33,7 +33,7 @@ final class Installation {
         installation.copyAll(jars, "lib");
         copy(java.platform().gate(), home.resolve("lib/highlander-gate"));
         installation.copyAll(java.home(), "runtime");
-        PublicCas.keepOnly(home.resolve("runtime/lib/security/cacerts"), PublicCas.MOZILLA);
+        PublicCas.keepOnly(home.resolve("runtime/lib/security/cacerts"), PublicCas.MOZILLA, PublicCas.TRUST_SOURCES);
         installation.copyAll(checkout.home().resolve("examples"), "examples");
         installation.copyAll(checkout.home().resolve("deploy/inject/helm"), "helm-plugin");
         for (String file : List.of("LICENSE", "NOTICE")) {

@@ -3,11 +3,14 @@ package dev.highlander.image;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 
@@ -18,21 +21,26 @@ import java.util.List;
 final class PublicCas {
     /** Where the package ca-certificates has Mozilla's list. An administrator's own CAs are elsewhere. */
     static final Path MOZILLA = Path.of("/usr/share/ca-certificates/mozilla");
+    /** The same on Fedora and RHEL, Arch and SUSE. These also list distrusted CAs, so they only select among the JDK's. */
+    static final List<Path> TRUST_SOURCES = List.of(Path.of("/usr/share/pki/ca-trust-source"),
+            Path.of("/usr/share/ca-certificates/trust-source"), Path.of("/usr/share/pki/trust"));
     /** OpenJDK's build ends the alias of each CA that it bundles with this. */
     private static final String BUNDLED = " [jdk]";
     private static final String DEFAULT_PASSWORD = "changeit";
 
     private PublicCas() {}
 
-    /** Rewrites a trust store with only the CAs that came with the JDK, and those in the folder {@code publicList}. */
-    static void keepOnly(Path cacerts, Path publicList) throws IOException {
+    /** Rewrites a trust store with only the CAs that came with the JDK, and those of the distribution. */
+    static void keepOnly(Path cacerts, Path publicList, List<Path> trustSources) throws IOException {
+        String distributed = readWithoutLineBreaks(trustSources);
         try {
             KeyStore all = KeyStore.getInstance(cacerts.toFile(), DEFAULT_PASSWORD.toCharArray());
             // Java reads its trust store without a password, which would hide the entries of a PKCS #12 file.
             KeyStore kept = KeyStore.getInstance("JKS");
             kept.load(null, null);
             for (String alias : Collections.list(all.aliases())) {
-                if (alias.endsWith(BUNDLED)) {
+                String encoded = Base64.getEncoder().encodeToString(all.getCertificate(alias).getEncoded());
+                if (alias.endsWith(BUNDLED) || distributed.contains(encoded)) {
                     kept.setCertificateEntry(alias, all.getCertificate(alias));
                 }
             }
@@ -55,5 +63,20 @@ final class PublicCas {
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot select the public CAs of " + cacerts + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Reads the distribution's p11-kit files, which hold certificates as PEM. An administrator's own are in subfolders. */
+    private static String readWithoutLineBreaks(List<Path> folders) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (Path folder : folders) {
+            if (Files.isDirectory(folder)) {
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.p11-kit")) {
+                    for (Path file : files) {
+                        Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(text::append);
+                    }
+                }
+            }
+        }
+        return text.toString();
     }
 }
