@@ -3,6 +3,8 @@ package dev.highlander.app.up;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.app.UserError;
+import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.controlplane.apiserver.http.pki.PkiException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.net.Inet4Address;
@@ -10,8 +12,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateParsingException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,9 +39,10 @@ final class AddressOptions {
     /**
      * The address with the kubelet port, if one is given.
      *
+     * @param serverCertificate names the address that this server had last; it need not exist
      * @throws UserError if it is invalid, or not this machine's
      */
-    Optional<InetSocketAddress> endpoint() {
+    Optional<InetSocketAddress> endpoint(Supplier<Path> serverCertificate) {
         if (address == null) {
             if (kubeletPort != null) {
                 throw new UserError("--kubelet-port requires --address");
@@ -44,7 +54,9 @@ final class AddressOptions {
             throw new UserError(
                     "--kubelet-port " + port + ": expected a port from 1 to 65535, or 0 for any that is free");
         }
-        InetAddress parsed = address.contains("/") ? inNetwork(address, localAddresses()) : parse(address);
+        InetAddress parsed = address.contains("/")
+                ? inNetwork(address, localAddresses(), () -> namesIn(serverCertificate.get()))
+                : parse(address);
         if (!isLocal(parsed)) {
             throw new UserError(notLocal(parsed));
         }
@@ -64,8 +76,8 @@ final class AddressOptions {
                 + " is not an address of this machine; start with one that `hostname -I` prints";
     }
 
-    /** The only one of the addresses that is in a network, so that all servers can have the same options. */
-    static InetAddress inNetwork(String network, List<InetAddress> addresses) {
+    /** The only one of the addresses that is in a network, so that all servers can have the same options. Beside a floating address, the previous one. */
+    static InetAddress inNetwork(String network, List<InetAddress> addresses, Supplier<Set<String>> previous) {
         String[] parts = network.split("/", 2);
         if (!parts[1].matches("[12]?[0-9]|3[0-2]")) {
             throw new UserError("--address " + network + ": expected a prefix length from 0 to 32, as in 10.0.0.0/24");
@@ -73,11 +85,33 @@ final class AddressOptions {
         int hostBits = Integer.SIZE - Integer.parseInt(parts[1]);
         BigInteger prefix = prefix(parse(parts[0]), hostBits);
         List<InetAddress> found = addresses.stream().filter(each -> prefix(each, hostBits).equals(prefix)).toList();
+        if (found.size() > 1) {
+            Set<String> known = previous.get();
+            List<InetAddress> kept = found.stream().filter(each -> known.contains(each.getHostAddress())).toList();
+            if (kept.size() == 1) {
+                return kept.getFirst();
+            }
+        }
         if (found.size() != 1) {
             throw new UserError("--address " + network + ": this machine has " + found.size()
                     + " addresses in that network; name one that `hostname -I` prints");
         }
         return found.getFirst();
+    }
+
+    static Set<String> namesIn(Path certificate) {
+        if (!Files.exists(certificate)) {
+            return Set.of();
+        }
+        try {
+            Collection<List<?>> names = Pem.certificates(certificate).getFirst().getSubjectAlternativeNames();
+            return names == null
+                    ? Set.of()
+                    : names.stream().map(name -> String.valueOf(name.get(1))).collect(Collectors.toSet());
+        } catch (PkiException | CertificateParsingException e) {
+            throw new UserError("--address: cannot read this server's last address from " + certificate + " ("
+                    + e.getMessage() + "); name one that `hostname -I` prints");
+        }
     }
 
     private static BigInteger prefix(InetAddress address, int hostBits) {

@@ -165,7 +165,7 @@ public final class UpCommand implements Callable<Integer> {
                             + "beginning with \"highlander apiserver --store\""
                     : "--nodes are real and --simulated-nodes are not; give one of them");
         }
-        Optional<InetSocketAddress> endpoint = address.endpoint();
+        Optional<InetSocketAddress> endpoint = address.endpoint(() -> directory().resolve("pki/server.crt"));
         if (endpoint.isPresent() && (shared.isEmpty() || controllers == 0 || !simulatedNodes.equals("0"))) {
             throw new UserError(shared.isEmpty()
                     ? "--address is for servers that share a database; set --store"
