@@ -111,6 +111,9 @@ case ${1:-} in
     esac ;;
 esac
 
+# By default Java starts each program through a helper in its own folder, which refuses a running JVM once Java has been updated.
+case ${1:-} in up | node) options="-Djdk.lang.Process.launchMechanism=FORK $options" ;; esac
+
 cache_name=highlander.aot
 if [ "${1:-}" = lock ]; then
   cache_name=lock.aot
