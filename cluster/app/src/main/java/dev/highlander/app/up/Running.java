@@ -156,7 +156,6 @@ final class Running implements AutoCloseable {
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
 
-        controller.ifPresent(running -> running.reportMachine(() -> problems(shortages, cluster)));
         if (controller.isPresent() && cluster.agent().isPresent()) {
             RunningController running = controller.get();
             ClockOffsets clocks = new ClockOffsets(time, clock);
@@ -168,6 +167,12 @@ final class Running implements AutoCloseable {
             }
         }
 
+        if (controller.isPresent() && options.storage().isShared()) {
+            controller.get().reportShortages(shortages::current);
+            controller.get().reportMachine(() -> problems(Map.of(), cluster));
+        } else if (controller.isPresent()) {
+            controller.get().reportMachine(() -> problems(shortages.current(), cluster));
+        }
         if (controller.isPresent() && options.endpoint().isPresent()) {
             InetAddress address = options.endpoint().get().getAddress();
             PeerServers peers = new PeerServers(client, cluster.nodeName(), address, PeerServers::connects);
@@ -241,8 +246,8 @@ final class Running implements AutoCloseable {
         output.release(() -> output.line(banner));
     }
 
-    private static Map<ServerProblem, String> problems(Shortages shortages, EmbeddedCluster cluster) {
-        Map<ServerProblem, String> problems = new HashMap<>(shortages.current());
+    private static Map<ServerProblem, String> problems(Map<ServerProblem, String> shortages, EmbeddedCluster cluster) {
+        Map<ServerProblem, String> problems = new HashMap<>(shortages);
         cluster.lostChanges().ifPresent(cause -> problems.put(ServerProblem.CHANGES_LOST, cause));
         return problems;
     }

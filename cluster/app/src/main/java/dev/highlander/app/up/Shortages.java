@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns once when the machine runs low on disk or memory. {@code up} evicts nothing for that, because its programs have no other machine.
+ * Warns once when the machine runs low on disk or memory. {@code up} evicts nothing for that, because its programs may have no other machine.
  * A shortage ends as a node's pressure does, five minutes after it was last seen.
  */
 final class Shortages implements AutoCloseable {
@@ -74,7 +74,7 @@ final class Shortages implements AutoCloseable {
     private String describe(Signal signal, long mebibytes) {
         return switch (signal) {
             case DISK -> "only " + mebibytes + " MiB are free on the disk of " + directory
-                    + "; programs keep running, but no run starts once it is full";
+                    + "; programs keep running, but no run starts here once it is full";
             case MEMORY -> "only " + mebibytes
                     + " MiB of memory are available; programs keep running, unless the kernel kills one";
         };

@@ -243,6 +243,11 @@ public final class RunningController implements AutoCloseable {
     public void reportMachine(Supplier<Map<ServerProblem, String>> machine) {
         problems.include(machine);
     }
+    /** Like {@link #reportMachine}, for one of several servers: it sends these itself, also as a standby. */
+    public void reportShortages(Supplier<Map<ServerProblem, String>> shortages) {
+        notifications.watchShortages(shortages);
+    }
+
     /** Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block. */
     public void reportPeers(Supplier<Optional<String>> problem) {
         view.peerProblem(problem);

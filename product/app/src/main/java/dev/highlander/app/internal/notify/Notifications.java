@@ -6,9 +6,10 @@ import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.NotificationConfig;
-import dev.highlander.workloads.internal.pipeline.notify.DatabaseNotifier;
 import dev.highlander.workloads.internal.pipeline.notify.Notifier;
 import dev.highlander.workloads.internal.pipeline.notify.Sender;
+import dev.highlander.workloads.internal.pipeline.notify.ServerNotifier;
+import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,6 +44,7 @@ public final class Notifications implements AutoCloseable {
     private volatile boolean hasReceivers;
     private volatile String server = "";
     private volatile Supplier<Optional<String>> databaseError = Optional::empty;
+    private volatile Supplier<Map<ServerProblem, String>> shortages = Map::of;
     // Guarded by this.
     private @Nullable Sender sender;
 
@@ -80,16 +83,21 @@ public final class Notifications implements AutoCloseable {
         databaseError = error;
     }
 
+    /** Reports a lack of disk space or memory, also on a standby. The supplier must not block. */
+    public void watchShortages(Supplier<Map<ServerProblem, String>> causes) {
+        shortages = causes;
+    }
+
     private Sender start() {
         NotificationMetrics metrics = new NotificationMetrics(registry, clock);
         Sender started = closing.add("sender", sender(config, consoleUrl, () -> server));
         closing.add("timer", Periodic.start("notifications", Duration.ofSeconds(1), time,
                 () -> metrics.update(hasReceivers ? sendDue.apply(started) : Notifier.Status.STANDBY)));
-        // On a timer of its own, because the leader's may be waiting for that database.
-        DatabaseNotifier database = new DatabaseNotifier(request -> Thread.ofVirtual().name("notify").start(request),
+        // On a timer of its own, because the leader's may be waiting for the database.
+        ServerNotifier own = new ServerNotifier(request -> Thread.ofVirtual().name("notify").start(request),
                 clock);
-        closing.add("database-timer", Periodic.start("database-notifications", Duration.ofSeconds(1), time,
-                () -> database.tick(started, databaseError.get())));
+        closing.add("server-timer", Periodic.start("server-notifications", Duration.ofSeconds(1), time,
+                () -> own.tick(started, databaseError.get(), shortages.get())));
         return started;
     }
 

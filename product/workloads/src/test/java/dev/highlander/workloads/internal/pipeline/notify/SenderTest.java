@@ -117,14 +117,27 @@ class SenderTest {
     @CsvSource({"59,''", "600,DatabaseUnavailable Recovered"})
     void anOutageOfTheDatabaseIsReportedOnceIfItLastsAMinute(int seconds, String events) {
         AtomicLong now = new AtomicLong();
-        DatabaseNotifier notifier = new DatabaseNotifier(Runnable::run, () -> Instant.ofEpochSecond(now.get()));
+        ServerNotifier notifier = new ServerNotifier(Runnable::run, () -> Instant.ofEpochSecond(now.get()));
         while (now.incrementAndGet() < 1000) {
-            notifier.tick(sender, now.get() <= seconds ? Optional.of("refused") : Optional.empty());
+            notifier.tick(sender, now.get() <= seconds ? Optional.of("refused") : Optional.empty(), Map.of());
         }
 
         assertThat(hook.to("json").stream().flatMap(request -> request.json().findValuesAsText("type").stream())
                 .collect(Collectors.joining(" "))).isEqualTo(events);
         assertThat(hook.to("ping")).isEmpty();
+    }
+
+    @Test
+    void aServerReportsItsOwnShortageOnceAndThenItsEnd() {
+        AtomicLong now = new AtomicLong();
+        ServerNotifier notifier = new ServerNotifier(Runnable::run, () -> Instant.ofEpochSecond(now.get()));
+        while (now.incrementAndGet() < 1000) {
+            notifier.tick(sender, Optional.empty(),
+                    now.get() < 300 ? Map.of(ServerProblem.LOW_DISK, "full") : Map.of());
+        }
+
+        assertThat(hook.to("json")).flatExtracting(request -> request.json().findValuesAsText("type"))
+                .containsExactly("LowDisk", "Recovered");
     }
 
     private Receiver receiver(MessageFormat format) {
