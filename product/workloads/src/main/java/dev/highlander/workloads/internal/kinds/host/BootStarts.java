@@ -13,8 +13,14 @@ import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record BootStarts(LeaderApi leader, RecordStore records) {
     /** Annotation of the record: which end of the process is meant, its server and the boot id, with spaces between. */
     private static final String ENDED_IN_BOOT = "highlander.plexobject.io/ended-in-boot";
+    private static final Pattern CONTAINER_ID = Pattern.compile("process://[0-9]+-[0-9]+-(.+)");
 
     /** Returns the plan, or one that clears the way for the next start. Call it after the record was saved. */
     public Plan supervise(Snapshot snapshot, Plan plan) {
@@ -40,7 +47,7 @@ public record BootStarts(LeaderApi leader, RecordStore records) {
         String end = snapshot.history().completion().time() + "/" + snapshot.history().failures().time();
         String[] recorded = new MarkedObject(record).annotation(ENDED_IN_BOOT).split(" ", -1);
         if (recorded.length != 3 || !recorded[0].equals(end)) {
-            recordBoot(record, end,
+            recordBoot(record, end, pod,
                     pod == null ? process.template().server().orElse(null) : pod.getSpec().getNodeName());
         } else if (hasRebooted(recorded[1], recorded[2])) {
             if (pod == null) {
@@ -53,14 +60,36 @@ public record BootStarts(LeaderApi leader, RecordStore records) {
     }
 
     /** Without a {@code server}, as when the pod was gone before the field was set, the first one counts. */
-    private void recordBoot(WorkloadRecord record, String end, @Nullable String server) {
+    private void recordBoot(WorkloadRecord record, String end, @Nullable Pod pod, @Nullable String server) {
         for (Node node : leader.reader().hostNodes()) {
             String name = node.getMetadata().getName();
             if ((server == null || server.equals(name)) && !bootId(node).isEmpty()) {
-                leader.api().annotate(record, ENDED_IN_BOOT, String.join(" ", end, name, bootId(node)));
+                String boot = bootOfExit(pod, node);
+                if (boot != null) {
+                    leader.api().annotate(record, ENDED_IN_BOOT, String.join(" ", end, name, boot));
+                }
                 return;
             }
         }
+    }
+
+    /**
+     * The boot in which a pod's program has ended. The id of its container ends with the first characters of that boot's
+     * id. If they contradict the Node, they stand for an earlier boot. Null while it may be the Node that is outdated.
+     */
+    private static @Nullable String bootOfExit(@Nullable Pod pod, Node node) {
+        ContainerStateTerminated exit = pod == null ? null : new PodFacts(pod).lastEnd().orElse(null);
+        if (exit == null) {
+            return bootId(node);
+        }
+        Matcher container = CONTAINER_ID.matcher(requireNonNullElse(exit.getContainerID(), ""));
+        if (!container.matches() || bootId(node).startsWith(container.group(1))) {
+            return bootId(node);
+        }
+        Instant startedAt = Timestamps.orEpoch(exit.getStartedAt());
+        boolean hasReportedSince = node.getStatus().getConditions().stream()
+                .anyMatch(condition -> Timestamps.orEpoch(condition.getLastHeartbeatTime()).isAfter(startedAt));
+        return hasReportedSince ? container.group(1) : null;
     }
 
     private boolean hasRebooted(String server, String endedIn) {
