@@ -72,6 +72,7 @@ reasons:
     Paused: ["a change or a failover waits, because the workload is paused. Also an event", "`highlander unpause`"]
     ProcessesRemain: ["a condition of a run's pod: the command of a host program has exited, and the run waits for its background processes", "`highlander runs NAME` names their PIDs; `highlander stop NAME` ends them"]
     StartClaimed: ["a condition of a pod with `failover`: its server has [claimed](../controller/failover.md#which-server) it, so it counts as an attempt", "nothing"]
+    StartFailing: ["a condition of a pod: its start has failed on a fork or a write of its server, and is [retried](../controller/host-programs.md#when-the-server-cannot-start-it)", "repair what the message names"]
     ReadingImage: ["the entry point of a guarded image is being read from its registry"]
     ReadinessTimeout: ["it was not ready within `readinessTimeout`", "check its log and its health check, or raise the timeout"]
     ReconcileError: ["the controller failed to reconcile it, and retries", "the message has the error; run `highlander doctor`"]
@@ -151,7 +152,7 @@ events:
     Updated: ["an object was changed to match the spec"]
     DetachRequested: ["Warning: the leader has asked Kubernetes to [detach](../guard/volumes.md#how-a-volume-moves) a volume from a lost node", "check that node"]
     VolumeDetached: ["Warning: a volume was [detached](../guard/volumes.md#how-a-volume-moves) from a lost node, and the new pod has mounted it", "check that node"]
-    Withdrawn: ["a silent server had not started a program with `failover`, so another takes it", "check that server"]
+    Withdrawn: ["a silent or broken server had not started a program with `failover`, so another takes it", "check that server"]
 timeline:
   title: Reasons in a workload's timeline
   column: reason

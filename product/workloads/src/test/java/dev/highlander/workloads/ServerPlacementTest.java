@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.reconcile.internal.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
@@ -14,6 +16,8 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,6 +25,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
@@ -89,13 +94,91 @@ class ServerPlacementTest {
 
     @ParameterizedTest
     @CsvSource({"127, one", "1, two"})
-    void onlyAFailedStartSendsTheRetryToAnotherServer(int exitCode, String avoidedServer) {
+    void anyFailureSteersTheRetryButOnlyAFailedStartTheNextRun(int exitCode, String avoidedByNextRun) {
         startRun("backoffLimit: 1, retryDelay: 1s");
         exit(claim(bind(nextPod(), "one")), exitCode);
         await().atMost(LONG_WAIT).until(() -> run().message().contains("the next starts"));
         assertThat(run().message()).contains("on server one, main exited with code " + exitCode);
         cluster.pass(Duration.ofSeconds(3));
-        assertThat(avoided(nextPod())).containsExactly(avoidedServer);
+        Pod retry = nextPod();
+        assertThat(avoided(retry)).containsExactly("one");
+
+        exit(claim(bind(retry, "two")), 0);
+        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        cluster.client.resource(Run.manual(cluster.all(CronJob.class).getFirst())).create();
+        assertThat(avoided(nextPod())).containsExactly(avoidedByNextRun);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Forbid", "Allow"})
+    void aRunLeavesAServerThatCannotStartItOnceAnotherCanWithoutUsingAnAttempt(String policy) {
+        startRun("concurrencyPolicy: " + policy);
+        Pod first = claim(bind(nextPod(), "one"));
+        reportStartProblem("one", "full");
+        reportStartProblem("two", "full");
+        failStart(first);
+        await().atMost(LONG_WAIT)
+                .until(() -> cluster.status("w").toString().contains("server one cannot start it: full"));
+        assertThat(cluster.all(Pod.class)).noneMatch(StartClaim::isAskedBack);
+
+        reportStartProblem("two", "");
+        cluster.pass(Duration.ofSeconds(6));
+        Pod asked = await().atMost(LONG_WAIT).until(cluster.client.resource(first)::require, StartClaim::isAskedBack);
+        assertThat(asked.isMarkedForDeletion()).isFalse();
+        PodNotice.START_CLAIMED.set(asked.getStatus(), "");
+        cluster.client.resource(asked).updateStatus();
+
+        Pod second = nextPod();
+        assertThat(avoided(second)).containsExactly("one");
+        exit(claim(bind(second, "two")), 0);
+        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        assertThat(run().attemptCount()).isOne();
+    }
+
+    @Test
+    void aWorkerLeavesAServerThatCannotStartItWithoutUsingARestart() {
+        lead(WorkloadKind.PROCESS, "failover: true, server: one, maxRestarts: 0");
+        Pod first = claim(bind(nextPod(), "one"));
+        reportStartProblem("one", "full");
+        failStart(first);
+
+        confirmDeletion(first);
+        assertThat(avoided(nextPod())).containsExactly("one");
+    }
+
+    @Test
+    void aWorkerThatWasStillStartingLeavesASilentServer() {
+        lead(WorkloadKind.PROCESS, "failover: true, server: one");
+        var _ = claim(bind(nextPod(), "one"));
+
+        silenceServerOne();
+
+        assertThat(avoided(nextPod())).containsExactly("one");
+    }
+
+    @Test
+    void aWorkerMovesAfterThreeQuickFailuresInARowAndVisitsEachServerOnce() {
+        lead(WorkloadKind.PROCESS, "failover: true, server: one, restartPolicy: Always");
+        Pod first = claim(bind(nextPod(), "one"));
+        crash(first, 1, 1, 10, 1, 9, 1);
+        confirmDeletion(first);
+
+        Pod second = nextPod();
+        assertThat(avoided(second)).containsExactly("one");
+        crash(claim(bind(second, "two")), 1, 1, 1, 1, 1, 10, 1, 1, 1);
+        confirmDeletion(second);
+        assertThat(avoided(nextPod())).containsExactly("two");
+    }
+
+    @Test
+    void anExitThatIsFirstSeenAfterARebootBelongsToTheEarlierBoot() {
+        lead(WorkloadKind.PROCESS, "server: two, startAtBoot: true, maxRestarts: 0");
+        Pod first = bind(nextPod(), "two");
+        reboot("two");
+
+        exit(first, 1);
+
+        assertThat(nextPod().getMetadata().getAnnotations()).containsEntry(Marks.FAILURES, "0");
     }
 
     @ParameterizedTest
@@ -140,10 +223,49 @@ class ServerPlacementTest {
     private void reboot(String server) {
         cluster.client.nodes().withName(server).editStatus(node -> {
             node.getStatus().getNodeInfo().setBootID("second");
+            node.getStatus().getConditions().getFirst()
+                    .setLastHeartbeatTime(cluster.clock.instant().plusSeconds(60).toString());
             return node;
         });
         cluster.leader().recheck(_ -> true);
         cluster.pass(Duration.ZERO);
+    }
+
+    private void reportStartProblem(String server, String cause) {
+        cluster.client.nodes().withName(server).editStatus(node -> new NodeBuilder(node).editStatus()
+                .removeMatchingFromConditions(condition -> condition.getType().equals(StartProblem.CONDITION))
+                .addNewCondition().withType(StartProblem.CONDITION).withStatus("True").withMessage(cause)
+                .endCondition().endStatus().build());
+    }
+
+    private void failStart(Pod pod) {
+        PodNotice.START_FAILING.set(pod.getStatus(), "full");
+        cluster.client.resource(pod).updateStatus();
+    }
+
+    /** Reports failures that last so many seconds each. The pod must stay until the last. */
+    private void crash(Pod pod, int... seconds) {
+        Instant now = cluster.clock.instant();
+        for (int restarts = 0; restarts < seconds.length; restarts++) {
+            Pod current = cluster.client.resource(pod).require();
+            assertThat(current.isMarkedForDeletion()).as("deleted after %d failures", restarts).isFalse();
+            ContainerStatus main = new ContainerStatusBuilder().withName("main").withRestartCount(restarts)
+                    .withNewState().withNewWaiting("", "CrashLoopBackOff").endState()
+                    .withNewLastState().withNewTerminated().withExitCode(2 + restarts).withFinishedAt(now.toString())
+                    .withStartedAt(now.minusSeconds(seconds[restarts]).toString()).endTerminated().endLastState()
+                    .build();
+            cluster.client.resource(new PodBuilder(current).editStatus().withPhase("Running")
+                    .withContainerStatuses(main).endStatus().build()).updateStatus();
+            String cause = "exited with code " + (2 + restarts);
+            await().atMost(LONG_WAIT).until(() -> cluster.status("w").toString().contains(cause)
+                    || cluster.client.resource(pod).require().isMarkedForDeletion());
+            cluster.pass(Duration.ZERO);
+        }
+    }
+
+    private void confirmDeletion(Pod pod) {
+        await().atMost(LONG_WAIT).until(() -> cluster.client.resource(pod).require().isMarkedForDeletion());
+        cluster.client.resource(pod).withGracePeriod(0).delete();
     }
 
     private void silenceServerOne() {
@@ -186,7 +308,8 @@ class ServerPlacementTest {
         String now = cluster.clock.instant().toString();
         cluster.client.resource(new PodBuilder(pod).editStatus().withPhase(code == 0 ? "Succeeded" : "Failed")
                 .addNewContainerStatus().withName("main").withNewState().withNewTerminated().withExitCode(code)
-                .withStartedAt(now).withFinishedAt(now).endTerminated().endState().endContainerStatus().endStatus()
+                .withContainerID("process://7-100-fir").withStartedAt(now).withFinishedAt(now).endTerminated()
+                .endState().endContainerStatus().endStatus()
                 .build())
                 .updateStatus();
     }

@@ -1,6 +1,7 @@
 package dev.highlander.app.node;
 
 import dev.highlander.app.guard.CrossClusterAgent;
+import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.guard.agent.PodAgent;
 import dev.highlander.guard.agent.PodLayout;
@@ -19,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
@@ -46,6 +48,7 @@ final class GuardProgram {
         String java = GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
                 + JVM_OPTIONS + " -Dhighlander.guard.root=$root";
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path gate = folder.toAbsolutePath().resolve("highlander-gate");
         // Without private mounts, the runtime links the guard's volumes into $GUARD_ROOT. That path is too long for the agent's Unix socket, so
         // the agent reaches it as its working directory.
@@ -66,14 +69,35 @@ final class GuardProgram {
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
                 PodAgent.class.getName(), direct, GateTools.quote(gate.toString()),
                 PodLayout.TOOLS.folder().getParent(), Adoption.class.getName());
-        if (NativeGate.isBuilt()) {
-            NativeGate.install(gate);
-        } else {
-            script = "#!/bin/sh\necho " + GateTools.quote(NativeGate.NOT_BUILT) + " >&2\nexit 1\n";
+        String problem = installGate(gate);
+        if (problem != null) {
+            script = "#!/bin/sh\necho " + GateTools.quote(problem) + " >&2\nexit 1\n";
         }
         Path next = Files.writeString(folder.resolve("next"), script);
         Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
                 folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Copies the gate, or links to the installation's where nothing may be executed. Returns why there is none, or null. */
+    private static @Nullable String installGate(Path gate) throws IOException {
+        if (!NativeGate.isBuilt()) {
+            return NativeGate.NOT_BUILT;
+        }
+        NativeGate.install(gate);
+        if (Files.isExecutable(gate)) {
+            return null;
+        }
+        Path installed = Path.of(System.getProperty("highlander.home", ""),
+                Boolean.getBoolean("highlander.checkout") ? "target/launcher/cluster" : "lib", "highlander-gate")
+                .toAbsolutePath();
+        boolean runsAsRoot = Files.getAttribute(gate, "unix:uid").equals(0);
+        if (!Files.isExecutable(installed) || (runsAsRoot && !RootPaths.onlyRootCanChange(installed))) {
+            return gate.getParent() + " is mounted noexec, and " + installed + " is missing or can be changed by"
+                    + " another account; install Highlander in a folder that only root can write";
+        }
+        Files.delete(gate);
+        Files.createSymbolicLink(gate, installed);
+        return null;
     }
 
     private static String classPath(Predicate<Path> needed) {

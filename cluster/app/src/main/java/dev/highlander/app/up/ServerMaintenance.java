@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
+import dev.highlander.reconcile.internal.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
@@ -100,7 +101,7 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
         List<Program> programs = activePods(name).stream().map(pod -> program(pod, nodes)).toList();
         Optional<Long> offset = name.equals(self) ? Optional.of(0L) : clocks.of(name).map(Duration::toMillis);
         return new Server(name, name.equals(self), state(node, programs), isUnschedulable(node), version(node), offset,
-                programs);
+                programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "");
     }
 
     private static State state(Node node, List<Program> programs) {

@@ -52,11 +52,18 @@ final class ChildUp implements AutoCloseable {
      */
     static ChildUp start(Path log, Map<String, String> environment, List<String> options, String... arguments)
             throws IOException {
+        return start(List.of(), log, environment, options, arguments);
+    }
+
+    /** The same behind a command that replaces itself with Java, such as {@code unshare}. */
+    static ChildUp start(List<String> wrapper, Path log, Map<String, String> environment, List<String> options,
+            String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1", "-Xshare:auto", "--sun-misc-unsafe-memory-access=allow",
                 "--enable-native-access=ALL-UNNAMED",
                 "-Dhighlander.home=" + home(), "-cp", System.getProperty("java.class.path")));
+        command.addAll(0, wrapper);
         command.addAll(options);
         command.addAll(List.of("dev.highlander.app.Main", "up", "--port", "0", "--api-port", "0", "--runtime",
                 "process", "--service-cluster-ip-range", TestServices.RANGE.toString()));
@@ -88,6 +95,10 @@ final class ChildUp implements AutoCloseable {
         await().atMost(TIMEOUT).until(() -> said().contains("Ctrl-C stops everything") || !process.isAlive());
         assertThat(process.isAlive()).as("%s", said()).isTrue();
         return this;
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     private String found(Pattern pattern) {

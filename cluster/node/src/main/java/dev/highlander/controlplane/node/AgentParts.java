@@ -88,14 +88,17 @@ final class AgentParts implements AutoCloseable {
         MachineFacts facts = new MachineFacts(options.directory());
         EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid,
                 this::evict);
-        this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, events, clock);
+        StartHealth health = new StartHealth(options.directory(), clock, this::reportStatusSoon);
+        this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, health, events, clock);
         this.statics = new StaticPods(client, options.name(), options.manifests(), runtime, this::known, this::wake);
-        PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, clock,
+        PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, health,
+                clock,
                 addresses.getFirst(), self.capacity());
         EpochFence epochs = new EpochFence(options.directory().resolve("epochs"));
         epochs.prune();
         this.drained = new AttemptList(options.directory().resolve("drained"));
-        ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
+        ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports,
+                health, hooks,
                 clock,
                 home(), this::changed);
         RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock,
@@ -165,6 +168,7 @@ final class AgentParts implements AutoCloseable {
             throws InterruptedException {
         stopDeciding();
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(selected, grace);
+        self.awaitShutdownReport();
     }
 
     @Override
@@ -259,6 +263,10 @@ final class AgentParts implements AutoCloseable {
             heartbeat.enqueue(NodeTask.STATUS);
         }
         wake(uid);
+    }
+
+    private void reportStatusSoon() {
+        heartbeat.enqueue(NodeTask.STATUS);
     }
 
     private void wake(PodUid uid) {

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node;
 import dev.highlander.controlplane.node.env.ConfigurationMissing;
 import dev.highlander.controlplane.node.env.Environment;
 import dev.highlander.controlplane.node.env.References;
+import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.controlplane.node.network.HostsFile;
 import dev.highlander.controlplane.node.network.PodNetwork;
 import dev.highlander.controlplane.node.plan.Action;
@@ -56,18 +57,21 @@ final class ContainerStarter {
     private final PodNetwork network;
     private final PodVolumes volumes;
     private final PodReports reports;
+    private final StartHealth health;
     private final Hooks hooks;
     private final InstantSource clock;
     private final String home;
     private final Consumer<Attempt> changed;
 
     ContainerStarter(ContainerRuntime runtime, References references, PodNetwork network, PodVolumes volumes,
-            PodReports reports, Hooks hooks, InstantSource clock, String home, Consumer<Attempt> changed) {
+            PodReports reports, StartHealth health, Hooks hooks, InstantSource clock, String home,
+            Consumer<Attempt> changed) {
         this.runtime = runtime;
         this.references = references;
         this.network = network;
         this.volumes = volumes;
         this.reports = reports;
+        this.health = health;
         this.hooks = hooks;
         this.clock = clock;
         this.home = home;
@@ -76,6 +80,8 @@ final class ContainerStarter {
 
     void start(Pod pod, Action.Start start, PodState work) throws InterruptedException {
         Container container = start.container();
+        boolean spawnedBefore = work.programSpawned;
+        work.machineFault = "";
         try {
             if (!runtime.virtual() && !provide(pod, start, work)) {
                 return;
@@ -86,6 +92,7 @@ final class ContainerStarter {
             if (hooked) {
                 work.postStart.put(start.attempt(), Optional.empty());
             }
+            work.programSpawned |= !start.init();
             runtime.start(launch,
                     runtime.logArchive()
                             .flatMap(archive -> archive.folderFor(pod, container, start.attempt().number())));
@@ -104,14 +111,31 @@ final class ContainerStarter {
                         .start(() -> runHook(pod, container, hook, start.attempt(), work));
             }
         } catch (StartRefused e) {
+            work.programSpawned = spawnedBefore;
+            if (e.reason().equals(MachineFaults.REASON)) {
+                health.failed(work, String.valueOf(e.getMessage()));
+            }
             recordFailure(pod, start, work, e.reason(), String.valueOf(e.getMessage()));
         } catch (ConfigurationMissing e) {
             recordFailure(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
         } catch (VolumeUnavailable e) {
             recordFailure(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
-        } catch (IOException | KubernetesClientException e) {
+        } catch (IOException e) {
+            health.failed(work, MachineFaults.describe(e));
+            recordFailure(pod, start, work, MachineFaults.REASON, MachineFaults.describe(e));
+        } catch (KubernetesClientException e) {
             recordFailure(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Reports that the files which a pod needs before its first container cannot be written. */
+    Obstacle cannotOpen(Pod pod, PodState work, IOException fault) {
+        String cause = MachineFaults.describe(fault);
+        if (!cause.equals(work.machineFault)) {
+            reports.warn(pod, null, "Failed", "Error: " + cause);
+        }
+        health.failed(work, cause);
+        return new Obstacle(MachineFaults.REASON, cause, clock.instant().plus(RETRY));
     }
 
     /** Docker reports a failed start as a container that has exited. */

@@ -6,6 +6,7 @@ import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.StartProblem;
 import io.fabric8.kubernetes.api.model.DaemonEndpoint;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -33,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +50,7 @@ final class NodeStatusReporter {
     /** How often the status is computed, and how often it is written even if unchanged. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
     private static final Duration REPORT = Duration.ofMinutes(5);
+    private static final Duration SHUTDOWN_REPORT_TIMEOUT = Duration.ofSeconds(5);
     private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
     private static final int CONFLICT = 409;
@@ -56,22 +60,25 @@ final class NodeStatusReporter {
     private final ContainerRuntime runtime;
     private final MachineFacts facts;
     private final EvictionManager pressure;
+    private final StartHealth starts;
     private final Events events;
     private final InstantSource clock;
     /** Used only by the status task. */
     private final ImageReport images;
     private volatile Map<String, Quantity> capacity = Map.of();
     private volatile boolean leaving;
+    private final CountDownLatch shutdownReported = new CountDownLatch(1);
     /** When the status was last written. Used only by the status task. */
     private Instant reported = Instant.MIN;
 
     NodeStatusReporter(KubernetesClient client, NodeOptions options, ContainerRuntime runtime, MachineFacts facts,
-            EvictionManager pressure, Events events, InstantSource clock) throws IOException {
+            EvictionManager pressure, StartHealth starts, Events events, InstantSource clock) throws IOException {
         this.client = client;
         this.options = options;
         this.runtime = runtime;
         this.facts = facts;
         this.pressure = pressure;
+        this.starts = starts;
         this.events = events;
         this.clock = clock;
         this.images = new ImageReport(options.name(), runtime::cachedImages);
@@ -93,12 +100,16 @@ final class NodeStatusReporter {
         if (!holdsLabels(node)) {
             node = client.nodes().withName(options.name()).edit(this::withLabels);
         }
+        boolean reportsShutdown = leaving;
         NodeStatus next = status(node);
         boolean changed = !withoutHeartbeats(next).equals(withoutHeartbeats(node.getStatus()));
         if (changed || Duration.between(reported, clock.instant()).compareTo(REPORT) >= 0) {
             client.nodes().resource(new NodeBuilder(node).withStatus(next).build()).updateStatus();
             reported = clock.instant();
             tellChanges(node, next.getConditions());
+        }
+        if (reportsShutdown) {
+            shutdownReported.countDown();
         }
         return Outcome.again(POLL_INTERVAL);
     }
@@ -132,6 +143,13 @@ final class NodeStatusReporter {
     /** Reports the node as not ready from now on, because it is shutting down. */
     void leave() {
         leaving = true;
+    }
+
+    /** After {@link #leave}, waits a few seconds for the status to be written. */
+    void awaitShutdownReport() throws InterruptedException {
+        if (leaving && !shutdownReported.await(SHUTDOWN_REPORT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            log.warn("node {} could not report its shutdown, and looks ready for up to a minute", options.name());
+        }
     }
 
     /** Renews the node's Lease, creating it if necessary. */
@@ -193,8 +211,15 @@ final class NodeStatusReporter {
                         disk ? "node has disk pressure" : "node has no disk pressure"));
         conditions.add(condition(before, "PIDPressure", false, "KubeletHasSufficientPID",
                 "node has sufficient PID available"));
-        before.stream().filter(condition -> !List.of("MemoryPressure", "DiskPressure", "PIDPressure", "Ready")
-                .contains(condition.getType())).forEach(conditions::add);
+        before.stream()
+                .filter(condition -> !List
+                        .of("MemoryPressure", "DiskPressure", "PIDPressure", "Ready", StartProblem.CONDITION)
+                        .contains(condition.getType()))
+                .forEach(conditions::add);
+        String problem = runtime.runsHostPrograms() ? starts.problem() : "";
+        if (!problem.isEmpty()) {
+            conditions.add(condition(before, StartProblem.CONDITION, true, "CannotStart", problem));
+        }
         conditions.add(leaving
                 ? condition(before, "Ready", false, "KubeletNotReady", "node is shutting down")
                 : condition(before, "Ready", true, "KubeletReady", "the node agent is posting ready status"));

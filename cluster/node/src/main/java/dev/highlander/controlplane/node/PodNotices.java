@@ -25,6 +25,9 @@ final class PodNotices {
     static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) {
         PodNotice.PROCESSES_REMAIN.set(status,
                 remaining(runtime.remainingProcesses(new PodUid(pod.getMetadata().getUid()))));
+        if (runtime.runsHostPrograms()) {
+            PodNotice.START_FAILING.set(status, work.machineFault);
+        }
         Map<String, Path> directories = work.volumes;
         if (directories != null) {
             PodNotice.CLAIM_NOT_MOUNTED.set(status,

@@ -134,6 +134,9 @@ final class PodReconciler implements Reconciler<PodUid> {
     private Outcome live(PodUid uid, Pod informed) throws IOException, InterruptedException {
         PodState work = work(uid);
         Pod pod = reports.newest(informed, work);
+        if (!pod.isMarkedForDeletion() && StartClaims.giveBack(pod, work, reports)) {
+            return Outcome.again(RETRY);
+        }
         Optional<ObservedPod> before = runtime.observe(uid);
         if (before.isEmpty() && ended(pod)) {
             // The pod finished before this agent saw it, so at most its deletion remains.
@@ -153,11 +156,16 @@ final class PodReconciler implements Reconciler<PodUid> {
             }
             pod = claimed.get();
         }
-        Optional<Refusal> refusal = work.eviction.isPresent()
-                ? work.eviction
-                : begun ? noteEpoch(pod) : refusal(uid, pod, work);
-        if (refusal.isEmpty()) {
-            record = runtime.open(record);
+        Optional<Refusal> refusal = work.eviction;
+        try {
+            if (refusal.isEmpty()) {
+                refusal = begun ? noteEpoch(pod) : refusal(uid, pod, work);
+            }
+            if (refusal.isEmpty()) {
+                record = runtime.open(record);
+            }
+        } catch (IOException e) {
+            return turn(uid, pod, record, work, refusal, Optional.of(starter.cannotOpen(pod, work, e)));
         }
         Optional<Obstacle> preparation = begun ? Optional.empty() : predecessor(uid, pod);
         if (preparation.isEmpty() && refusal.isEmpty()) {
@@ -296,9 +304,14 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     /** Raises the fence if a new owner has adopted a running pod. A running pod is never rejected. */
-    private Optional<Refusal> noteEpoch(Pod pod) throws IOException {
-        if (epochs.admit(pod).isPresent()) {
-            log.debug("pod {} runs with an epoch below the node's", NamespacedName.of(pod));
+    private Optional<Refusal> noteEpoch(Pod pod) {
+        try {
+            if (epochs.admit(pod).isPresent()) {
+                log.debug("pod {} runs with an epoch below the node's", NamespacedName.of(pod));
+            }
+        } catch (IOException e) {
+            // The pod must still be reported and stopped on a full disk.
+            log.warn("cannot record the epoch of pod {} yet: {}", NamespacedName.of(pod), e.toString());
         }
         return Optional.empty();
     }

@@ -52,6 +52,12 @@ final class PodState {
     int preparationFailures;
     /** Whether this agent has sent a claim of the pod, whose response may have been lost. */
     boolean claimSent;
+    /** Whether this agent may have started one of the pod's app containers. */
+    boolean programSpawned;
+    /** Whether this agent has sent the removal of its claim, whose response may have been lost. */
+    boolean givenBack;
+    /** The fork or write on which the pod's last start has failed; empty if there is none. */
+    String machineFault = "";
 
     /** Whether admission has run, and its rejection, if any. */
     boolean judged;

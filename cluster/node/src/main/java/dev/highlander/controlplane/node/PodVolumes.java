@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.env.PodFields;
+import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.controlplane.node.plan.Obstacle;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.PodUid;
@@ -26,17 +27,19 @@ final class PodVolumes implements AutoCloseable {
     private final ClientReferences references;
     private final ClientTokens tokens;
     private final PodReports reports;
+    private final StartHealth health;
     private final InstantSource clock;
     private final String address;
     private final Map<String, Quantity> allocatable;
 
     PodVolumes(ContainerRuntime runtime, ClientReferences references, ClientTokens tokens, PodReports reports,
-            InstantSource clock, String address, Map<String, Quantity> allocatable) {
+            StartHealth health, InstantSource clock, String address, Map<String, Quantity> allocatable) {
         this.runtime = runtime;
         this.volumes = new Volumes(references, tokens);
         this.references = references;
         this.tokens = tokens;
         this.reports = reports;
+        this.health = health;
         this.clock = clock;
         this.address = address;
         this.allocatable = allocatable;
@@ -70,10 +73,18 @@ final class PodVolumes implements AutoCloseable {
         try {
             Map<String, Path> known = work.volumes == null ? Map.of() : work.volumes;
             work.volumes = volumes.prepare(fields(pod), runtime.volumes(uid), known);
+            if (work.preparation != null) {
+                work.machineFault = "";
+            }
             work.preparation = null;
             work.preparationFailures = 0;
             return Optional.empty();
-        } catch (VolumeUnavailable | IOException e) {
+        } catch (IOException e) {
+            if (work.volumes == null) {
+                health.failed(work, MachineFaults.describe(e));
+            }
+            return hindered(pod, work, MachineFaults.describe(e));
+        } catch (VolumeUnavailable e) {
             return hindered(pod, work, String.valueOf(e.getMessage()));
         }
     }

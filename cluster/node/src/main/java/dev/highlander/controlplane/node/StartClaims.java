@@ -25,6 +25,24 @@ final class StartClaims {
         return reports.report(pod, status, work);
     }
 
+    /** Removes the claim if the leader has asked for that, and the program cannot have run. Returns whether the pod must not start. */
+    static boolean giveBack(Pod pod, PodState work, PodReports reports) {
+        if (StartClaim.isGivenBack(pod)) {
+            return true;
+        }
+        if (StartClaim.isAskedBack(pod) && work.claimSent && !work.programSpawned && !work.machineFault.isEmpty()) {
+            work.givenBack = true;
+        }
+        if (work.givenBack) {
+            PodStatus status = new PodStatusBuilder(pod.getStatus()).build();
+            PodNotice.START_CLAIMED.set(status, "");
+            PodNotice.START_FAILING.set(status, work.machineFault);
+            // After a conflict, the pod's newer version brings the reconciler back here.
+            var _ = reports.report(pod, status, work);
+        }
+        return work.givenBack;
+    }
+
     /** Refuses a run that may have started before, although this node has no trace of it. */
     static Optional<Refusal> refusal(Pod pod, PodState work) {
         if (StartClaim.isInDoubt(pod.getMetadata())) {

@@ -146,4 +146,14 @@ class SimulatedNodeTest {
         return NodeFixture.pod(name, "true").editMetadata().addToAnnotations("highlander.plexobject.io/epoch", epoch)
                 .endMetadata();
     }
+
+    @Test
+    void aDrainWithoutPodsReturnsOnlyAfterTheNodeIsReportedAsStopped() throws Exception {
+        await().until(() -> world.client.nodes().withName(NodeFixture.NODE).get() != null);
+
+        world.drain();
+
+        assertThat(world.client.nodes().withName(NodeFixture.NODE).require().getStatus().getConditions())
+                .anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("False"));
+    }
 }

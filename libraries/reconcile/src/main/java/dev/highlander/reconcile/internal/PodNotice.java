@@ -19,7 +19,9 @@ public enum PodNotice {
     /** A container runs without the volume of a claim at its mount path. */
     CLAIM_NOT_MOUNTED("ClaimNotMounted"),
     /** The node may have started the pod; see {@link StartClaim}. */
-    START_CLAIMED("StartClaimed");
+    START_CLAIMED("StartClaimed"),
+    /** A start has failed on a fork or a write of the machine, and the node retries it. */
+    START_FAILING("StartFailing");
 
     private final String reason;
     private final String type;

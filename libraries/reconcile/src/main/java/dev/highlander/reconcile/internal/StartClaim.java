@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <li>So a pod that is deleted without a claim has never started. It is <em>withdrawn</em>, and is no attempt of its
  *     run.
  * </ol>
+ *
+ * <p>If the node cannot start a run and another server can, the leader asks for the pod with {@link #GIVE_BACK}. A node
+ * process that has claimed the pod and never spawned its program then removes the claim, and never starts that pod.
  */
 public final class StartClaim {
     /** Annotation of the pods that need a claim: the preferred server, or {@link #ANY_SERVER}. */
@@ -20,6 +23,9 @@ public final class StartClaim {
     public static final String ANY_SERVER = "*";
     /** Annotation of any run's pod: the database has lost changes, and the run may have started among them. */
     public static final String IN_DOUBT = "highlander.plexobject.io/start-in-doubt";
+
+    /** Annotation of a claimed pod, by which the leader asks its node to remove the claim. */
+    public static final String GIVE_BACK = "highlander.plexobject.io/give-back";
 
     private StartClaim() {}
 
@@ -34,6 +40,15 @@ public final class StartClaim {
     /** Whether the pod needs a claim, and has none. */
     public static boolean isMissing(Pod pod) {
         return isRequired(pod) && !isMade(pod);
+    }
+
+    public static boolean isAskedBack(Pod pod) {
+        return isRequired(pod) && has(pod.getMetadata(), GIVE_BACK);
+    }
+
+    /** Whether its node has removed the claim. The cause of the failed start stays. */
+    public static boolean isGivenBack(Pod pod) {
+        return isMissing(pod) && !PodNotice.START_FAILING.messageOf(pod).isEmpty();
     }
 
     public static boolean isWithdrawn(Pod pod) {

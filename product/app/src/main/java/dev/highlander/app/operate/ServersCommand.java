@@ -42,6 +42,12 @@ public final class ServersCommand extends ConsoleCommand {
             Table table = new Table(List.of("NAME", "STATE", "VERSION", "CLOCK", "PROGRAMS"));
             servers.forEach(server -> table.row(row(server)));
             table.print(out());
+            for (JsonNode server : servers) {
+                String problem = server.path("startProblem").asText();
+                if (!problem.isEmpty()) {
+                    out().println("server " + server.path("name").asText() + " cannot start programs: " + problem);
+                }
+            }
         }
         return ExitCode.OK;
     }

@@ -32,9 +32,17 @@ public interface ServerControl {
      * @param self whether it serves this console
      * @param drainRequested true from {@link #drain} until {@link #resume}, also while it is down
      * @param clockOffsetMillis how far its clock is ahead of this console's; empty if that is unknown
+     * @param startProblem why it cannot start programs although it is alive; empty if it can
      */
     record Server(String name, boolean self, State state, boolean drainRequested, String version,
-            Optional<Long> clockOffsetMillis, List<Program> programs) {}
+            Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem) {
+
+        /** A server that can start programs. */
+        public Server(String name, boolean self, State state, boolean drainRequested, String version,
+                Optional<Long> clockOffsetMillis, List<Program> programs) {
+            this(name, self, state, drainRequested, version, clockOffsetMillis, programs, "");
+        }
+    }
 
     /**
      * A program that has not ended, as far as its server has reported.

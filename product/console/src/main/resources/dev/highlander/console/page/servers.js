@@ -11,11 +11,17 @@ const SECONDS = new Intl.NumberFormat('en', { signDisplay: 'exceptZero', minimum
 
 const COLUMNS = [
   { title: 'Name', cell: (s) => [h('span', { class: 'name' }, s.name), s.self ? h('span', { class: 'quiet' }, ' (this server)') : ''] },
-  { title: 'State', style: 'badge', cell: (s) => badge(TONES[s.state], s.state) },
+  { title: 'State', style: 'badge', cell: (s) => badge(s.startProblem ? 'bad' : TONES[s.state], s.state) },
   { title: 'Version', cell: (s) => s.version },
   { title: 'Clock', style: 'num', cell: (s) => (s.clockOffsetMillis === null ? '–' : `${SECONDS.format(s.clockOffsetMillis / 1000)} s`) },
-  { title: 'Programs', style: 'full', cell: (s) => (s.programs.length ? s.programs.map((p) => program(p, s)) : '–') },
+  { title: 'Programs', style: 'full', cell: programs },
   { title: 'Actions', style: 'end', cell: serverActions }];
+
+function programs(server) {
+  const lines = server.programs.map((p) => program(p, server));
+  if (server.startProblem) lines.unshift(h('div', {}, `Cannot start programs: ${server.startProblem}`));
+  return lines.length ? lines : '–';
+}
 
 function program(p, server) {
   const notes = [p.run && `run ${p.run}`, p.stopping && 'stopping', server.drainRequested && p.staysBecause && `stays, because ${p.staysBecause}`];
@@ -23,7 +29,7 @@ function program(p, server) {
 }
 
 function draw(servers) {
-  const ready = servers.filter((s) => s.state === 'Ready').length;
+  const ready = servers.filter((s) => s.state === 'Ready' && !s.startProblem).length;
   document.title = 'Servers · Highlander';
   setText('summary', servers.length === 1 ? `The server is ${servers[0].state.toLowerCase()}` : `${ready} of ${servers.length} servers ${ready === 1 ? 'is' : 'are'} ready`);
   children($('servers'), [table(COLUMNS, servers, { caption: 'Servers', empty: 'No server has registered yet.', key: (s) => s.name })]);

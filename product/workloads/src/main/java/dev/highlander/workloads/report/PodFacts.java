@@ -1,6 +1,7 @@
 package dev.highlander.workloads.report;
 
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
@@ -123,6 +124,10 @@ public record PodFacts(Pod pod) {
 
     /** What went wrong last, for people; empty if nothing did. */
     public String lastError() {
+        String machineFault = PodNotice.START_FAILING.messageOf(pod);
+        if (!machineFault.isEmpty()) {
+            return "server " + pod.getSpec().getNodeName() + " cannot start it: " + machineFault;
+        }
         return Attempts.lastEnded(pod)
                 .filter(attempt -> attempt.result().isFailure() && attempt.cause() != Attempt.Cause.PodDeleted)
                 .filter(attempt -> attempt.cause() != Attempt.Cause.LeaseLost || attempt.container().equals(mainName()))

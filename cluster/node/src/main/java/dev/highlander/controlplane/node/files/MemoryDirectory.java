@@ -11,6 +11,8 @@ import java.nio.file.Path;
  */
 public final class MemoryDirectory {
     private static final Path MEMORY = Path.of("/dev/shm");
+    /** Enough for the guard's gate and files. */
+    private static final long MIN_FREE_BYTES = 2 << 20;
     private static final String PREFIX = "highlander-volumes-";
     /** No volume can have this name. */
     private static final String LINK = ".memory";
@@ -24,9 +26,18 @@ public final class MemoryDirectory {
             if (!Files.isWritable(MEMORY)) {
                 throw new IOException("an emptyDir with medium Memory needs a writable " + MEMORY);
             }
+            if (MEMORY.toFile().getTotalSpace() > 0 && MEMORY.toFile().getUsableSpace() < MIN_FREE_BYTES) {
+                throw new IOException(MEMORY + " is full");
+            }
             Files.createDirectories(volumes);
             Files.deleteIfExists(link);
-            Files.createSymbolicLink(link, Files.createTempDirectory(MEMORY, PREFIX));
+            Path directory = Files.createTempDirectory(MEMORY, PREFIX);
+            try {
+                Files.createSymbolicLink(link, directory);
+            } catch (IOException e) {
+                Files.delete(directory);
+                throw e;
+            }
         }
         return link.toRealPath();
     }

@@ -26,14 +26,15 @@ public record ProgramResult(int exitCode, String output) {
      */
     public static ProgramResult of(ProcessBuilder program, Duration timeout) throws InterruptedException {
         Process process;
+        CompletableFuture<ProgramResult> end = new CompletableFuture<>();
         try {
             process = program.start();
-        } catch (IOException e) {
+            // Read on another thread, because a pipe read has no timeout.
+            Thread.ofPlatform().name("program-output").daemon().start(() -> end.complete(awaitEnd(process)));
+        } catch (IOException | OutOfMemoryError e) {
+            // That error means that no PID is free for a thread.
             return new ProgramResult(NOT_STARTED, String.valueOf(e.getMessage()));
         }
-        // Read on another thread, because a pipe read has no timeout.
-        CompletableFuture<ProgramResult> end = new CompletableFuture<>();
-        Thread.ofPlatform().name("program-output").daemon().start(() -> end.complete(awaitEnd(process)));
         ProgramResult late = new ProgramResult(KILLED, "it did not end within " + timeout.toMillis() + " ms");
         ProgramResult result = end.completeOnTimeout(late, timeout.toNanos(), TimeUnit.NANOSECONDS).join();
         if (process.isAlive()) {

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
  * @param groups all its groups, including {@code gid}
  */
 record Account(String name, long uid, long gid, String home, List<Long> groups) {
-    private static final String LOOKUP = "entry=$(getent passwd \"$0\") && printf '%s\\n' \"$entry\" && exec id -G -- \"${entry%%:*}\"";
+    private static final String LOOKUP = "entry=$(getent passwd \"$0\") || exit $(($? + 100)); printf '%s\\n' \"$entry\" && exec id -G -- \"${entry%%:*}\"";
     private static final Pattern RESULT = Pattern
             .compile("([^:]+):[^:]*:([0-9]{1,10}):([0-9]{1,10}):.*:([^:]*):[^:]*\n([0-9][0-9 ]*)\n");
-    /** The exit codes for an unknown key, and for a machine without {@code getent}. */
-    private static final Set<Integer> NOT_FOUND = Set.of(2, 127);
+    /** For an unknown key, and for a machine without {@code getent}. The added 100 tells them from the 2 of a failed fork. */
+    private static final Set<Integer> NOT_FOUND = Set.of(102, 227);
 
     /**
      * Finds an account by its name or its number.
@@ -38,7 +38,7 @@ record Account(String name, long uid, long gid, String home, List<Long> groups) 
         Matcher fields = RESULT.matcher(result.output());
         if (!fields.matches()) {
             throw new IOException("cannot look up the account " + key + " (exit code " + result.exitCode()
-                    + "); try `id " + key + "`");
+                    + (Machine.couldNotStart(result) ? ": " + result.output() : "") + "); try `id " + key + "`");
         }
         return Optional.of(new Account(fields.group(1), Long.parseLong(fields.group(2)),
                 Long.parseLong(fields.group(3)),

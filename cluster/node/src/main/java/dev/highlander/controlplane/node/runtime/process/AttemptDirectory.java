@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,10 +54,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a power failure files may be empty. The boot ID then differs or is missing, so the attempt counts as ended.
  */
-record AttemptDirectory(Attempt attempt, Path path) {
+record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     private static final Logger log = LoggerFactory.getLogger(AttemptDirectory.class);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String VOID = "void";
+    /** The process name of a supervisor that cannot write the exit code. */
+    private static final Pattern EXITED_NAME = Pattern.compile("exited ([0-9]{1,3})\n");
 
     /** The supervisor that owns the attempt. */
     record Claim(long pid, long start, long session, String boot) {}
@@ -68,6 +72,10 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     /** The final state in the {@code ended} file. Times are epoch milliseconds. */
     record Ending(String id, long startedAt, long finishedAt, int exitCode, String reason, String message) {}
+
+    AttemptDirectory(Attempt attempt, Path path) {
+        this(attempt, path, new UnsavedEndings());
+    }
 
     Path file(String name) {
         return path.resolve(name);
@@ -111,14 +119,21 @@ record AttemptDirectory(Attempt attempt, Path path) {
 
     /** Makes sure that no supervisor will ever run this attempt; false when one already owns it. */
     boolean voidClaim() throws IOException {
+        if (claimed()) {
+            return isVoid(); // needs no write, which the disk may refuse
+        }
         Path mark = file("claim." + VOID);
         Files.writeString(mark, VOID + "\n", StandardCharsets.US_ASCII);
         try {
             Files.createLink(file("claim"), mark);
             return true;
         } catch (FileAlreadyExistsException _) {
-            return VOID.equals(read("claim").orElse("").strip());
+            return isVoid();
         }
+    }
+
+    private boolean isVoid() throws IOException {
+        return VOID.equals(read("claim").orElse("").strip());
     }
 
     /** The owner; empty when nobody claimed it yet. */
@@ -208,8 +223,25 @@ record AttemptDirectory(Attempt attempt, Path path) {
                 : Optional.empty();
     }
 
-    /** The exit code that the supervisor wrote. */
+    /** The command's exit code, once it has exited. */
     Optional<Integer> exitCode() throws IOException {
+        // In this order, because the supervisor exits after the write.
+        Optional<Integer> unwritten = unwrittenExitCode();
+        return unwritten.isPresent() ? unwritten : writtenExitCode();
+    }
+
+    /** The exit code that the supervisor shows as its process name, while it waits for a disk that refuses the write. */
+    Optional<Integer> unwrittenExitCode() throws IOException {
+        Claim claim = claim().orElse(null);
+        if (claim == null) {
+            return Optional.empty();
+        }
+        Matcher name = EXITED_NAME.matcher(ProcStat.name(claim.pid()));
+        boolean shown = name.matches() && ProcStat.alive(claim.pid(), claim.start());
+        return shown ? Optional.of(Integer.valueOf(name.group(1))) : Optional.empty();
+    }
+
+    Optional<Integer> writtenExitCode() throws IOException {
         String[] words = read("exit").orElse("").strip().split(" ", -1);
         return words.length == 2 && words[1].equals("end") ? Optional.of((int) number(words[0])) : Optional.empty();
     }
@@ -222,7 +254,12 @@ record AttemptDirectory(Attempt attempt, Path path) {
         return read("problem").orElse("").strip();
     }
 
+    /** Whether no process is left, and the result is known. */
     boolean ended() {
+        return unsaved.get(attempt) != null || isEndingSaved();
+    }
+
+    boolean isEndingSaved() {
         return Files.exists(file("ended"));
     }
 
@@ -230,6 +267,7 @@ record AttemptDirectory(Attempt attempt, Path path) {
         Path temporary = file("ended.new");
         Files.write(temporary, JSON.writeValueAsBytes(ending));
         Files.move(temporary, file("ended"), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        unsaved.remove(attempt);
     }
 
     /** When the file was last written; the given time when there is no such file. */
@@ -267,6 +305,10 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     private @Nullable Ending ending() throws IOException {
+        Ending inMemory = unsaved.get(attempt);
+        if (inMemory != null) {
+            return inMemory;
+        }
         try {
             return JSON.readValue(Files.readAllBytes(file("ended")), Ending.class);
         } catch (NoSuchFileException _) {

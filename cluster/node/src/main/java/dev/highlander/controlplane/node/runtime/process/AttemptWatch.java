@@ -88,6 +88,11 @@ final class AttemptWatch implements AutoCloseable {
         if (watched != null) {
             byKey.remove(watched.key());
             watched.key().cancel();
+            try {
+                watched.output().close(); // still open if the disk has not taken all of it
+            } catch (IOException e) {
+                log.warn("cannot close the log of container {}: {}", attempt, e.toString());
+            }
         }
     }
 
@@ -135,7 +140,8 @@ final class AttemptWatch implements AutoCloseable {
             key.pollEvents();
             key.reset(); // Reset first, so that later changes trigger another event.
             Watched watched = byKey.get(key);
-            if (watched != null) {
+            // A failed save causes events itself, so only the sweep retries it.
+            if (watched != null && !watched.directory().ended()) {
                 look(watched);
             }
         }
@@ -146,7 +152,7 @@ final class AttemptWatch implements AutoCloseable {
             return;
         }
         try {
-            if (watched.directory().ended()) {
+            if (watched.directory().isEndingSaved()) {
                 forget(watched.directory().attempt());
             } else if (supervision.over(watched.directory())) {
                 watched.settling().set(true);

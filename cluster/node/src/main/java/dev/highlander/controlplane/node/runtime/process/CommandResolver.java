@@ -5,8 +5,8 @@ import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Supplies what an image would: a default command, and Highlander's own programs.
@@ -19,11 +19,7 @@ record CommandResolver(Path programs) {
         Program program = launch.program();
         List<String> words = program.words();
         if (!words.isEmpty()) {
-            return words.getFirst().matches("[a-z-]+") && Files.isExecutable(programs.resolve(words.getFirst()))
-                    ? withWords(launch,
-                            Stream.concat(Stream.of(programs.resolve(words.getFirst()).toString()),
-                                    words.stream().skip(1)).toList())
-                    : launch;
+            return words.getFirst().matches("[a-z-]+") ? resolveOwnProgram(launch, words) : launch;
         }
         if (!launch.console().input() || !launch.console().terminal()) {
             throw new StartRefused("ErrImageNeverPull",
@@ -31,6 +27,19 @@ record CommandResolver(Path programs) {
                             + launch.attempt().container());
         }
         return withWords(launch, List.of("sh"));
+    }
+
+    private Launch resolveOwnProgram(Launch launch, List<String> words) {
+        Path program = programs.resolve(words.getFirst());
+        if (!Files.isRegularFile(program)) {
+            return launch;
+        }
+        List<String> command = new ArrayList<>(words);
+        command.set(0, program.toString());
+        if (!Files.isExecutable(program)) {
+            command.addFirst("/bin/sh"); // a script on a file system that is mounted noexec
+        }
+        return withWords(launch, command);
     }
 
     private static Launch withWords(Launch launch, List<String> words) {

@@ -139,8 +139,8 @@ final class HostStops {
         if (rest.isEmpty() || now.isAfter(limit)) {
             return false;
         }
-        // A shutdown of the machine has signalled every process itself.
-        if (!process.interrupted() && process.file("signalled").toFile().createNewFile()) {
+        // A shutdown of the machine signals every process itself, but a stop of the node's unit reaches only the supervisor.
+        if (process.stopping() && process.file("signalled").toFile().createNewFile()) {
             terminateAll(rest);
         }
         return true;

@@ -89,7 +89,7 @@ record LaunchResolver(Machine machine) {
     }
 
     private Map<String, String> hostVariables(HostProgram host, Account account, RunAs runAs)
-            throws LaunchFailure, InterruptedException {
+            throws LaunchFailure, IOException, InterruptedException {
         Map<String, String> variables = locale();
         variables.put("PATH", Machine.PATH);
         variables.put("SHELL", "/bin/sh");

@@ -34,9 +34,9 @@ final class LaunchScript {
         for (Path group : cgroups) {
             // 0 means the writing process, whose PID may be namespaced.
             script.append("echo 0 > ").append(quote(group.toString()))
-                    .append(" || fail 'cannot join its control group'\n");
+                    .append(" || { echo 'cannot join its control group' >&8; exit 125; }\n");
         }
-        script.append("echo \"$pid $start end\" > pid\n");
+        script.append("echo \"$pid $start end\" > pid || exit 125\n");
         // A stop that arrived before the PID was recorded could not send a signal.
         script.append("[ ! -e stopping ] || exit 143\n");
         if (isolation.processes()) {

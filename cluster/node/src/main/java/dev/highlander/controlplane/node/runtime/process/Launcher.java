@@ -19,11 +19,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes an attempt's directory, and starts the supervisor in it. */
 final class Launcher {
+    private static final Logger log = LoggerFactory.getLogger(Launcher.class);
     /** The start timeout, because a mount can hang on a network file system. */
     private static final int START_SECONDS = 30;
+
+    /** What a supervisor has told the node. The scripts write "ok" just before they become the command. */
+    enum Report {
+        OK,
+        /** It has exited without "ok". */
+        EXITED,
+        /** It may still start the command. */
+        NONE
+    }
 
     private final PodDirectories directories;
     private final HostLauncher hostPrograms;
@@ -39,6 +51,7 @@ final class Launcher {
     AttemptDirectory prepare(Launch launch) throws StartRefused, IOException, InterruptedException {
         AttemptDirectory directory = directories.attempt(launch.attempt());
         AttemptDirectory draft = new AttemptDirectory(launch.attempt(), directory.path().resolveSibling(".draft"));
+        directories.deleteIfDiscarded(launch.attempt());
         FileTree.delete(draft.path());
         Files.createDirectories(draft.path());
         try {
@@ -62,9 +75,9 @@ final class Launcher {
     /**
      * Starts the supervisor and waits until it has started the command.
      *
-     * @return whether the command was started; false says nothing about why
+     * @throws IOException only if no supervisor was started
      */
-    boolean spawn(AttemptDirectory directory, Launch launch)
+    Report spawn(AttemptDirectory directory, Launch launch)
             throws StartRefused, IOException, InterruptedException {
         // The supervisor is a direct child that outlives us. With setsid -f its "ok" would be lost, because Java stops
         // reading a process's output when it exits, even if others still hold the pipe.
@@ -75,23 +88,28 @@ final class Launcher {
         ProcessBuilder builder = builder(words);
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectError(directory.file("supervisor").toFile());
-        Process process = builder.start();
-        CompletableFuture<Boolean> said = new CompletableFuture<>();
-        Thread.ofVirtual().name("node-start-" + directory.attempt()).start(() -> said.complete(saysOk(process)));
+        CompletableFuture<Report> report = new CompletableFuture<>();
         try {
-            return said.get(START_SECONDS, TimeUnit.SECONDS);
-        } catch (TimeoutException _) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IOException("cannot read from the supervisor of " + directory.attempt(), e);
+            Process process = builder.start();
+            Thread.ofVirtual().name("node-start-" + directory.attempt()).start(() -> report.complete(read(process)));
+            return report.get(START_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException | ExecutionException | OutOfMemoryError e) {
+            // Without a free PID for the thread that waits for a new process, Java throws that error after the fork.
+            log.warn("the supervisor of container {} has not reported: {}", directory.attempt(), e.toString());
+            return Report.NONE;
         }
     }
 
-    /** Returns the supervisor's stderr, or a timeout message if it is empty. */
-    String supervisorError(AttemptDirectory directory) throws IOException {
+    /** Why a supervisor has not started its command. A full disk leaves no message. */
+    String supervisorError(AttemptDirectory directory, Report report) throws IOException {
         Path file = directory.file("supervisor");
-        String words = Files.exists(file) ? Files.readString(file).strip() : "";
-        return words.isEmpty() ? "it did not answer within " + START_SECONDS + " s" : words;
+        String message = (directory.problem() + " " + (Files.exists(file) ? Files.readString(file) : "")).strip();
+        if (!message.isEmpty()) {
+            return message;
+        }
+        return report == Report.NONE
+                ? "it did not answer within " + START_SECONDS + " s"
+                : "it could not fork, or write to " + directory.path();
     }
 
     /** Runs a command in a running container's namespaces, cgroups, directory and environment. */
@@ -118,12 +136,16 @@ final class Launcher {
         return builder;
     }
 
-    private static boolean saysOk(Process process) {
+    private static Report read(Process process) {
         try (InputStream output = process.getInputStream();
                 BufferedReader reader = new BufferedReader(new InputStreamReader(output, StandardCharsets.US_ASCII))) {
-            return "ok".equals(reader.readLine());
+            return switch (reader.readLine()) {
+                case "ok" -> Report.OK;
+                case null -> Report.EXITED;
+                default -> Report.NONE;
+            };
         } catch (IOException _) {
-            return false;
+            return Report.NONE;
         }
     }
 }

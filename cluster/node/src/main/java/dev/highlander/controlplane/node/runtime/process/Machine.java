@@ -151,4 +151,9 @@ record Machine(Account account, Isolation isolation, Cgroups cgroups, Tools tool
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
         return ProgramResult.of(builder, TIMEOUT);
     }
+
+    /** Whether the fork for {@link #run} has failed. The output is then the error. */
+    static boolean couldNotStart(ProgramResult result) {
+        return result.exitCode() == 127 && !result.output().isEmpty();
+    }
 }

@@ -41,6 +41,15 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
         }
     }
 
+    /** The contents of {@code /proc/PID/comm}; empty if the process is gone. */
+    static String name(long pid) {
+        try (InputStream file = new FileInputStream("/proc/" + pid + "/comm")) {
+            return new String(file.readNBytes(MAX_LINE_BYTES), StandardCharsets.ISO_8859_1);
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
     /**
      * All processes that this process can see. One that has exited since the listing may have left a child, as a
      * program does that goes into the background, so the listing is then repeated.

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
@@ -54,7 +53,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProcessRuntime implements ContainerRuntime {
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
-    private static final int KEPT_ATTEMPTS = 2;
     /**
      * The first attach within this time of the start gets all output, because {@code kubectl run --attach} cannot
      * connect sooner.
@@ -242,45 +240,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public void start(Launch asked, Optional<Path> archiveFolder)
             throws StartRefused, IOException, InterruptedException {
-        Launch launch = commands.resolve(asked);
-        Attempt attempt = launch.attempt();
-        List<AttemptDirectory> before = directories.attempts(attempt.pod()).getOrDefault(attempt.container(),
-                List.of());
-        for (AttemptDirectory earlier : before) {
-            if (earlier.attempt().number() >= attempt.number() || !earlier.ended()) {
-                throw new StartRefused("AlreadyStarted", "container " + attempt + " cannot be started: "
-                        + earlier.attempt() + (earlier.ended() ? " was started before" : " has not ended"));
-            }
-        }
-        AttemptDirectory directory = launcher.prepare(launch);
-        archiveFolder.ifPresent(directory::archiveLogIn);
-        OutputCollector output = watch.watch(directory);
-        for (AttemptDirectory earlier : before) {
-            if (earlier.attempt().number() <= attempt.number() - KEPT_ATTEMPTS) {
-                FileTree.delete(earlier.path());
-            }
-        }
-        if (!launcher.spawn(directory, launch)) {
-            abandon(directory, output);
-        }
-    }
-
-    /** Handles a supervisor that did not report "ok": either nothing ran, or it has already exited. */
-    private void abandon(AttemptDirectory directory, OutputCollector output)
-            throws StartRefused, IOException, InterruptedException {
-        if (directory.voidClaim()) {
-            String said = launcher.supervisorError(directory);
-            watch.forget(directory.attempt());
-            machine.cgroups().remove(directory.attempt());
-            FileTree.delete(directory.path());
-            throw new StartRefused("RunContainerError",
-                    "the supervisor of " + directory.attempt() + " did not start: " + said);
-        }
-        if (supervision.over(directory)) {
-            supervision.settle(directory, output);
-        } else {
-            supervision.kill(directory, output);
-        }
+        new AttemptStarter(directories, launcher, watch, supervision).start(commands.resolve(asked), archiveFolder);
     }
 
     @Override
@@ -382,17 +342,19 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void remove(PodUid pod) throws IOException, InterruptedException {
-        for (List<AttemptDirectory> attempts : directories.attempts(pod).values()) {
-            for (AttemptDirectory directory : attempts) {
-                if (!directory.ended() && !directory.voidClaim()) {
-                    supervision.kill(directory, watch.watch(directory));
-                }
-                watch.forget(directory.attempt());
+        List<AttemptDirectory> attempts = directories.attempts(pod).values().stream().flatMap(List::stream).toList();
+        for (AttemptDirectory directory : attempts) {
+            if (!directory.ended() && !directory.voidClaim()) {
+                supervision.kill(directory, watch.watch(directory));
             }
         }
         machine.cgroups().removeAll(pod);
         networks.release(pod);
         records.delete(pod);
+        for (AttemptDirectory directory : attempts) {
+            watch.forget(directory.attempt());
+            directory.unsaved().remove(directory.attempt());
+        }
     }
 
     @Override
@@ -426,7 +388,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     private void onSettled(Attempt attempt) {
-        watch.forget(attempt);
+        // The watch retries a save that has failed.
+        if (directories.attempt(attempt).unsaved().get(attempt) == null) {
+            watch.forget(attempt);
+        }
         announce(attempt.pod());
     }
 

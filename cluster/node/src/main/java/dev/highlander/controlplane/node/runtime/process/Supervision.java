@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.reconcile.internal.HostProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -59,7 +60,7 @@ final class Supervision {
     /** Whether the attempt needs finalizing: its supervisor has died, or has written the exit code and nothing is left to wait for. */
     boolean over(AttemptDirectory directory) throws IOException {
         if (directory.ended()) {
-            return false;
+            return !directory.isEndingSaved();
         }
         // In this order, because the supervisor may write the exit code and exit between the two reads.
         boolean supervised = supervised(directory);
@@ -115,6 +116,8 @@ final class Supervision {
             // It may have been finalized, or even removed with its pod, while we waited.
             if (Files.isDirectory(directory.path()) && !directory.ended()) {
                 finalizeAttempt(directory, output);
+            } else {
+                retrySave(directory, output);
             }
         } finally {
             lock.lock();
@@ -134,45 +137,61 @@ final class Supervision {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
-        directory.deleteSecrets();
-        if (!sameBoot) {
-            output.finish();
-        } else if (directory.unconfined()) {
-            finishUnconfined(directory, claim.get(), output);
-        } else {
-            // The supervisor of a plain process stays until the last holder of its output has been killed.
-            if (!directory.mode().isPlainProcess()) {
-                awaitSupervisor(claim.get());
-            }
-            killAll(directory, claim.get());
-            output.finish();
+        if (sameBoot) {
+            endProcesses(directory, claim.get());
         }
         Cgroups cgroups = machine.cgroupsOf(directory);
         long memoryKills = sameBoot ? cgroups.memoryKills(attempt) : 0;
         cgroups.remove(attempt);
         AttemptDirectory.Ending ending = ending(directory, sameBoot, memoryKills);
-        directory.end(ending);
+        try {
+            save(directory, output, ending);
+        } catch (IOException e) {
+            // The exit is reported all the same, or this server would hold up the program's next start elsewhere.
+            directory.unsaved().put(attempt, ending);
+            log.warn("cannot save the exit of container {} yet: {}", attempt, e.toString());
+        }
         log.info("container {} ended: exitCode={} reason={}", attempt, ending.exitCode(), ending.reason());
     }
 
     /** What is left of a run whose command has exited stays. A run that has lost its supervisor is stopped. */
-    private void finishUnconfined(AttemptDirectory directory, AttemptDirectory.Claim claim, OutputCollector output)
+    private void endProcesses(AttemptDirectory directory, AttemptDirectory.Claim claim)
             throws IOException, InterruptedException {
-        awaitSupervisor(claim);
-        boolean unsupervised = directory.exitCode().isEmpty();
-        if (unsupervised) {
-            killAll(directory, claim);
+        // The supervisor of a confined plain process stays until the last holder of its output has been killed.
+        if (directory.unconfined() || !directory.mode().isPlainProcess()) {
+            awaitSupervisor(directory, claim);
         }
-        output.finish();
-        if (unsupervised || ProcStat.alive(claim.pid(), claim.start())) {
-            HostStops.discardFurtherOutput(claim);
+        if (!directory.unconfined() || directory.exitCode().isEmpty()) {
+            killAll(directory, claim);
         }
     }
 
+    private void retrySave(AttemptDirectory directory, OutputCollector output) throws IOException {
+        AttemptDirectory.Ending ending = directory.unsaved().get(directory.attempt());
+        if (ending != null) {
+            save(directory, output, ending);
+        }
+    }
+
+    private void save(AttemptDirectory directory, OutputCollector output, AttemptDirectory.Ending ending)
+            throws IOException {
+        directory.deleteSecrets();
+        output.finish();
+        if (directory.unconfined() && isHostProgramOfThisBoot(directory)) {
+            AttemptDirectory.Claim claim = directory.claim().orElseThrow();
+            if (directory.exitCode().isEmpty() || ProcStat.alive(claim.pid(), claim.start())) {
+                HostStops.discardFurtherOutput(claim);
+            }
+        }
+        directory.end(ending);
+    }
+
     /** After writing the exit code the supervisor needs a moment to exit, and the kernel to tear down the namespace. */
-    private static void awaitSupervisor(AttemptDirectory.Claim claim) throws InterruptedException {
+    private static void awaitSupervisor(AttemptDirectory directory, AttemptDirectory.Claim claim)
+            throws IOException, InterruptedException {
         Deadline deadline = new Deadline(Duration.ofSeconds(2));
-        while (ProcStat.alive(claim.pid(), claim.start()) && !deadline.passed()) {
+        while (ProcStat.alive(claim.pid(), claim.start()) && !deadline.passed()
+                && directory.unwrittenExitCode().isEmpty()) {
             deadline.pause();
         }
     }
@@ -188,6 +207,10 @@ final class Supervision {
             Collection<ProcStat> found = directory.unconfined()
                     ? HostStops.processesToStop(directory)
                     : ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
+            if (directory.unwrittenExitCode().isPresent()) {
+                // Only the supervisor knows the exit code, and would tell it to a restarted node.
+                found = found.stream().filter(supervising.negate()).toList();
+            }
             if (found.isEmpty()) {
                 return;
             }
@@ -206,8 +229,14 @@ final class Supervision {
             throws IOException {
         Instant now = clock.instant();
         Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
+        if (directory.mode() == HostProgram.Mode.PROCESS) {
+            // The wait for its lease does not count as time that a worker has run.
+            started = directory.timeOf("program-pid", started);
+        }
         boolean outlastedCommand = hostStops.forget(directory.attempt()) || Files.exists(directory.file("signalled"));
-        Instant finished = outlastedCommand || directory.exitCode().isEmpty() ? now : directory.timeOf("exit", now);
+        Instant finished = outlastedCommand || directory.writtenExitCode().isEmpty()
+                ? now
+                : directory.timeOf("exit", now);
         int code = directory.exitCode().orElse(137);
         String problem = directory.problem();
         String reason = "Error";

@@ -53,7 +53,11 @@ supervise() {
     exec 4>&-
 
     # The node has filled this file, so overwriting it needs no free space. A copy-on-write file system does, and we wait for it.
-    until echo "$code end" 1<>./exit || [ ! -e claim ]; do sleep 1; done
+    # Meanwhile, and on a read-only disk, the node finds the code in this process's name.
+    until echo "$code end" 1<>./exit || [ ! -e claim ]; do
+        printf 'exited %s' $code >/proc/self/comm
+        sleep 1
+    done
 
     # A shutdown signals one process after the other, and the command may have exited before our turn: stay for a moment.
     # Not if that would delay a stop that the node asked for, or the end of a short command.
@@ -77,8 +81,9 @@ join_cgroups() {
 start() {
     [ ! -s problem ] || exit 128 # the node has found no such account or envFile
     exec 8>>problem
-    export HIGHLANDER_REFUSED=128
+    HIGHLANDER_REFUSED=125 # a fault of the machine, for which the node retries the start
     join_cgroups
+    export HIGHLANDER_REFUSED=128
     identify && echo "$pid $started end" >pid || exit 125
     # A stop that arrived before the PID was recorded could not send a signal.
     [ ! -e stopping ] || exit 143

@@ -45,7 +45,11 @@ code=$?
 
 # 5. Write the exit code with a terminator, so that readers can ignore a partial write.
 #    The agent has filled the file, so overwriting it needs no free space. A copy-on-write file system does, and we wait for it.
-until echo "$code end" 1<>exit || [ ! -e claim ]; do sleep 1; done
+#    Meanwhile, and on a read-only disk, the agent finds the code in this process's name.
+until echo "$code end" 1<>exit || [ ! -e claim ]; do
+    printf 'exited %s' $code > /proc/self/comm
+    sleep 1
+done
 
 # 6. A shutdown signals one process after the other, and the command may have exited before our turn: stay for a moment.
 #    Not if that would delay a stop that the agent asked for, or what follows a short command such as an init container.

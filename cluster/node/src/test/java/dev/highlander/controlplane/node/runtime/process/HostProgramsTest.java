@@ -160,6 +160,39 @@ class HostProgramsTest {
     }
 
     @Test
+    void aWrappedWorkerGetsSigtermAlthoughItsSupervisorWasSignalledFirst() throws Exception {
+        runtime.start(script(Mode.PROCESS, "sh -c 'echo $$ >worker.pid; exec sleep 300'; true").build());
+        assertThat(isAlive("worker")).isTrue();
+        ProcessHandle.of(files().claim().orElseThrow().pid()).orElseThrow().destroy();
+
+        runtime.terminate(attempt);
+
+        assertThat(exit().exitCode()).isEqualTo(143);
+        assertThat(files().interrupted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Mode.class)
+    void anExitThatCannotBeSavedIsReportedAlsoByTheNextAgentAndSavedLater(Mode mode) throws Exception {
+        runtime.start(script(mode, "until [ -e go ]; do sleep 0.05; done; exit 7").build());
+        // Links into a missing folder refuse even root's writes.
+        for (String name : List.of("exit", "ended.new")) {
+            Files.deleteIfExists(files().file(name));
+            Files.createSymbolicLink(files().file(name), directory.resolve("disk").resolve(name));
+        }
+        Files.createFile(directory.resolve("go"));
+        assertThat(exit().exitCode()).isEqualTo(7);
+
+        runtime.close();
+        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
+        assertThat(exit().exitCode()).isEqualTo(7);
+
+        Files.createDirectory(directory.resolve("disk"));
+        await().until(files()::isEndingSaved);
+        assertThat(files().state()).isEqualTo(exit());
+    }
+
+    @Test
     void aStopThatTheAgentHasAbandonedEndsAfterTheGracePeriod() throws Exception {
         runtime.start(
                 script(Mode.PROCESS, "sh -c 'trap \"\" TERM; echo $$ >worker.pid; exec sleep 300'; true").build());
@@ -194,7 +227,7 @@ class HostProgramsTest {
                     new PodDirectories(Path.of(disk)), Optional.empty());
             Launch launch = script(mode, "cat /dev/zero >disk/ballast 2>/dev/null; exit 7").build();
             AttemptDirectory files = launcher.prepare(launch);
-            assertThat(launcher.spawn(files, launch)).isTrue();
+            assertThat(launcher.spawn(files, launch)).isEqualTo(Launcher.Report.OK);
             assertThat(await().until(files::exitCode, Optional::isPresent)).contains(7);
         } finally {
             assertThat(Machine.run(List.of("umount", "--lazy", disk)).exitCode()).isZero();
@@ -307,6 +340,10 @@ class HostProgramsTest {
         runtime.start(launch.build());
         attempt = new Attempt(pod, "main", attempt.number() + 1);
         return exit();
+    }
+
+    private AttemptDirectory files() throws IOException {
+        return new PodDirectories(directory.resolve("node")).attempt(attempt);
     }
 
     private ContainerState.Exited exit() {

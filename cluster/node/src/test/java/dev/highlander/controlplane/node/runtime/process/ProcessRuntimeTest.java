@@ -257,7 +257,7 @@ class ProcessRuntimeTest {
         Path trace = directory.resolve("trace");
         AttemptDirectory prepared = launcher.prepare(sh("touch " + trace).build());
         assertThat(prepared.voidClaim()).isTrue();
-        assertThat(launcher.spawn(prepared, sh("touch " + trace).build())).isFalse();
+        assertThat(launcher.spawn(prepared, sh("touch " + trace).build())).isEqualTo(Launcher.Report.EXITED);
         runtime.close();
         runtime = ProcessRuntime.open(directory, InstantSource.system(), machine);
         assertThat(runtime.observe(pod).orElseThrow().containers()).isEmpty();
@@ -272,8 +272,8 @@ class ProcessRuntimeTest {
         Launcher launcher = new Launcher(machine, new PodDirectories(directory), Optional.empty());
         Launch launch = sh("echo x >> " + directory.resolve("trace") + "; sleep 993").build();
         AttemptDirectory prepared = launcher.prepare(launch);
-        assertThat(launcher.spawn(prepared, launch)).isTrue();
-        assertThat(launcher.spawn(prepared, launch)).isFalse();
+        assertThat(launcher.spawn(prepared, launch)).isEqualTo(Launcher.Report.OK);
+        assertThat(launcher.spawn(prepared, launch)).isEqualTo(Launcher.Report.EXITED);
         await().until(() -> Files.exists(directory.resolve("trace")));
         assertThat(Files.readString(directory.resolve("trace"))).isEqualTo("x\n");
     }

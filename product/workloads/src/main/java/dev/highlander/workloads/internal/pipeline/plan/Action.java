@@ -57,7 +57,7 @@ public sealed interface Action {
         FAILED("it failed and is tried again"),
         INTERRUPTED("it was evicted, preempted or shut down, or has lost its lease"),
         COMPLETED("its main container has completed and a sidecar runs on"),
-        CANNOT_START("its program cannot be started there, so another server is tried"),
+        CANNOT_START("its program cannot run there, so another server is tried"),
         REBOOTED("its server has rebooted, so it starts again"),
         SUSPENDED("it is suspended"),
         UNWANTED("it is no longer desired");

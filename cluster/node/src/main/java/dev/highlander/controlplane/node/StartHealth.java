@@ -1,0 +1,48 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.reconcile.internal.StartProblem;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/** Tells whether this machine can start programs, for the Node's {@link StartProblem}. Thread-safe. */
+final class StartHealth {
+    /** Only another start shows that a fault is repaired, so after this time the machine gets one. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    private static final long MIN_FREE_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final InstantSource clock;
+    private final Runnable changed;
+    private volatile Failure last = new Failure("", Instant.MIN);
+
+    private record Failure(String cause, Instant forgottenAt) {}
+
+    StartHealth(Path directory, InstantSource clock, Runnable changed) {
+        this.directory = directory;
+        this.clock = clock;
+        this.changed = changed;
+    }
+
+    /** Notes that a pod's start has failed on a fork or a write. */
+    void failed(PodState work, String cause) {
+        work.machineFault = cause;
+        last = new Failure(cause, clock.instant().plus(REMEMBERED));
+        changed.run();
+    }
+
+    /** Why starts fail; empty if nothing says that they do. */
+    String problem() {
+        File disk = directory.toFile();
+        if (!disk.canWrite()) {
+            return directory + " is not writable";
+        }
+        if (disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES) {
+            return "the disk of " + directory + " is full";
+        }
+        Failure failure = last;
+        return clock.instant().isBefore(failure.forgottenAt()) ? failure.cause() : "";
+    }
+}
