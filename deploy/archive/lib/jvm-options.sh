@@ -23,7 +23,7 @@ heap() {
 # many calls for C1, and eight times as many for C2; otherwise compilation dominates the start.
 # The code cache triggers a full collection only when it is nearly full.
 # An OutOfMemoryError ends the process, because a server that has lost some of its threads would only partly work.
-# Jetty would otherwise start JMX just to find the CPU's cache line size.
+# Jetty would otherwise start JMX just to find the CPU's cache line size. SpawnHelper needs java.lang to be open.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 cluster_gc="-XX:+UseParallelGC -XX:NewSize=48m -XX:MaxNewSize=48m -Xms88m
   -XX:InitialSurvivorRatio=8 -XX:MinSurvivorRatio=8 -XX:InitialTenuringThreshold=1 -XX:MaxTenuringThreshold=1"
@@ -32,7 +32,7 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
   -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier0BackedgeNotifyFreqLog=12 -XX:SweeperThreshold=80
   -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=17 -Dorg.eclipse.jetty.util.referencesPerCacheLine=16
   -XX:+ExitOnOutOfMemoryError -XX:+UseCompactObjectHeaders -Xss512k -XX:ReservedCodeCacheSize=128m -XX:TrimNativeHeapInterval=10000 -Xlog:disable -Xlog:all=error:stderr --enable-native-access=ALL-UNNAMED
-  --sun-misc-unsafe-memory-access=allow ${HIGHLANDER_JAVA_OPTS:-}"
+  --add-opens=java.base/java.lang=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${HIGHLANDER_JAVA_OPTS:-}"
 
 # Transparent huge pages, where Linux grants them on request, give 10% more writes in a VM, where TLB misses cost twice.
 [ ! -r /sys/kernel/mm/transparent_hugepage/enabled ] || cluster_gc="-XX:+UseTransparentHugePages $cluster_gc"
@@ -110,9 +110,6 @@ case ${1:-} in
       *) options="-XX:+UseSerialGC -Xms24m $common" ;;
     esac ;;
 esac
-
-# By default Java starts each program through a helper in its own folder, which refuses a running JVM once Java has been updated.
-case ${1:-} in up | node) options="-Djdk.lang.Process.launchMechanism=FORK $options" ;; esac
 
 cache_name=highlander.aot
 if [ "${1:-}" = lock ]; then

@@ -148,6 +148,7 @@ public final class Runtimes {
 
     private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
+        SpawnHelper.pin();
         GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()));
         return ProcessRuntime.open(directory, clock, podRange, dataDirectory());
     }

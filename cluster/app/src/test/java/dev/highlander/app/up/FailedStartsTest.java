@@ -56,11 +56,14 @@ class FailedStartsTest {
         List<String> ownDisk = List.of("unshare", "--mount", "sh", "-c",
                 "mount -t tmpfs -o size=32m,mode=700 disk \"$0\" && exec \"$@\"", data);
         try (PostgresServer postgres = PostgresServer.start();
-                ChildUp up = ChildUp.start(ownDisk, folder.resolve("up.log"), Map.of("LC_ALL", "C.UTF-8"), List.of(),
+                ChildUp up = ChildUp.start(ownDisk, folder.resolve("up.log"), Map.of("LC_ALL", "C.UTF-8"),
+                        List.of("--add-opens=java.base/java.lang=ALL-UNNAMED"),
                         "--config", config.toString(), "--data-dir", data, "--store",
                         "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres").awaitAnnounced();
                 KubernetesClient client = new KubernetesClientBuilder()
                         .withConfig(Config.fromKubeconfig(shell(up, "cat kubeconfig"))).build()) {
+            // As after an update of Java.
+            String _ = shell(up, "mount --bind /bin/false '" + System.getProperty("java.home") + "/lib/jspawnhelper'");
             for (Step step : STEPS) {
                 failOnce(step, up, client);
             }
