@@ -114,7 +114,7 @@ promote_lagging_standby() {
 find_part() { # SERVER gate|agent|up
   case $2 in
     gate) shell "$1" 'ps -o ppid= -p "$(pgrep -u www-data -x worker)"' ;;
-    agent) shell "$1" 'for pid in $(pgrep -x java); do ! grep -qz "GUARD_LEASE=.*worker" /proc/$pid/environ || echo $pid; done' ;;
+    agent) shell "$1" 'pgrep -P "$(pgrep -x agent-keeper)"' ;;
     up) shell "$1" 'systemctl show -P MainPID highlander-up' ;;
   esac
 }

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
+#include <sys/un.h>
 
 enum {
     EXIT_GATE_FAILED = 125,
@@ -22,6 +23,8 @@ typedef int64_t centis;
 // The subcommands. Each gets the arguments after its name.
 int run_main(int argc, char **argv);
 int watchdog_main(int argc, char **argv);
+int link_main(int argc, char **argv);
+int keep_main(int argc, char **argv);
 int probe_main(int argc, char **argv);
 int install_main(int argc, char **argv);
 int idle_main(int argc);
@@ -54,6 +57,7 @@ int64_t parse_number(const char *name, const char *text);
 int parse_signal(const char *name, const char *text);
 ssize_t read_file(int directory, const char *name, char *buffer, size_t size);
 bool write_file(const char *path, const char *text);
+struct sockaddr_un unix_address(const char *path);
 // Writes a line to stderr. That can block, so a gate does not call it while its program lives.
 __attribute__((format(printf, 1, 2))) void say(const char *format, ...);
 __attribute__((format(printf, 1, 2))) _Noreturn void fail(const char *format, ...);

@@ -38,6 +38,12 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "watchdog") == 0) {
         return watchdog_main(argc - 2, argv + 2);
     }
+    if (strcmp(subcommand, "link") == 0) {
+        return link_main(argc - 2, argv + 2);
+    }
+    if (strcmp(subcommand, "keep") == 0) {
+        return keep_main(argc - 2, argv + 2);
+    }
     if (strcmp(subcommand, "--library-path") == 0) {
         return legacy_main(argc - 2, argv + 2);
     }

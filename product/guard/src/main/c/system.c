@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/sendfile.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
@@ -211,4 +212,13 @@ void fail(const char *format, ...) {
     write_line(format, arguments);
     va_end(arguments);
     _exit(EXIT_GATE_FAILED);
+}
+
+struct sockaddr_un unix_address(const char *path) {
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    if (strlen(path) >= sizeof address.sun_path) {
+        fail("the path %s is too long for a socket", path);
+    }
+    strcpy(address.sun_path, path);
+    return address;
 }

@@ -43,7 +43,7 @@ final class AgentCache {
         List<Path> all = Folders.files(jars);
         List<Path> classPath = LIBRARIES.stream()
                 .flatMap(name -> all.stream().filter(jar -> jar.getFileName().toString().startsWith(name))).toList();
-        Path options = checkout.home().resolve("deploy/image/files/opt/highlander/guard-options");
+        Path options = checkout.guardOptions();
         Path cache = checkout.work().resolve(
                 "agent-" + StartupCache.key(java.home(), options, classPath) + ".aot");
         if (!Files.exists(cache)) {

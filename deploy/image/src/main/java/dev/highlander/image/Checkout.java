@@ -57,4 +57,9 @@ record Checkout(Path home) {
                 .map(name -> name.substring(app.length(), name.length() - ".jar".length()))
                 .orElseThrow(() -> new IOException(productJars() + " has no " + app + "VERSION.jar"));
     }
+
+    /** The JVM options of the guard's agent, which its jar also has. */
+    Path guardOptions() {
+        return home().resolve("product/guard/src/main/resources/dev/highlander/guard/internal/guard-options");
+    }
 }

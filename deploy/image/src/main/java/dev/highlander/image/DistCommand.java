@@ -79,7 +79,8 @@ public final class DistCommand implements Callable<Integer> {
 
         Path jars = platform.jars(checkout.clusterJars());
         Sbom sbom = Sbom.of(checkout.home().resolve("cluster/app/target/bom.json"), jars, platform.jdk());
-        Installation installation = Installation.assemble(checkout, JavaRuntime.link(platform, checkout.work()), jars,
+        JavaRuntime java = JavaRuntime.link(platform, checkout.work());
+        Installation installation = Installation.assemble(checkout, java, jars,
                 sbom, work.resolve(name));
         if (release.isPresent()) {
             installation.addRelease(release.get());
@@ -88,6 +89,7 @@ public final class DistCommand implements Callable<Integer> {
         if (!small && !platform.emulated()) {
             err.println("highlander: preparing fast starts");
             installation.addStartupCache(work, warning -> err.println("highlander: warning: " + warning));
+            installation.addAgentCache(checkout, java);
         }
         Path archive = out.resolve(name + ".tar.gz");
         try (TarGz tar = new TarGz(archive)) {

@@ -94,6 +94,7 @@ final class ImageContents {
             }
         }
         add(layer, platform.gate(), "/opt/highlander/highlander-gate", PROGRAM);
+        add(layer, checkout.guardOptions(), "/opt/highlander/guard-options", FILE);
         add(layer, edition.options(checkout), "/opt/highlander/options", FILE);
         addText(layer, release.javaOptions(), "/opt/highlander/release");
         for (String name : List.of("LICENSE", "NOTICE")) {

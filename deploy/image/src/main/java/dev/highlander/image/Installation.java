@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -58,6 +59,14 @@ final class Installation {
         train("highlander.aot", work, warnings, "up", "--ephemeral", "--train", "--port", "0", "--api-port", "0");
         train("client.aot", work, warnings, "--train-client");
         train("lock.aot", work, warnings, "lock", "training", "--train", "--timeout", "1m", "--", "true");
+    }
+
+    void addAgentCache(Checkout checkout, JavaRuntime java) throws IOException, InterruptedException {
+        try {
+            copy(AgentCache.make(checkout, java, home.resolve("lib")), home.resolve("lib/guard.aot"));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot train the guard's agent: " + e.getMessage(), e);
+        }
     }
 
     private void train(String name, Path work, Consumer<String> warnings, String... arguments)

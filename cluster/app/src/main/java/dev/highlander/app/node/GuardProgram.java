@@ -1,5 +1,7 @@
 package dev.highlander.app.node;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.highlander.app.guard.CrossClusterAgent;
 import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
@@ -10,7 +12,9 @@ import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.internal.rollout.Adoption;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -24,10 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
-    /** The same as in the image; its file {@code guard-options} has the reasons. */
-    private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn768k -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
-            + " -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps"
-            + " -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dslf4j.internal.verbosity=ERROR";
+    /** The process for all of a server's agents lives long, and its heap has room for more than a node's limit of pods. */
+    private static final String SHARED = "-Xms16m -Xmx512m -Xmn8m -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1";
     private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
     private static final int HTTPS_PORT = 443;
     private static final Pattern NEEDED = Pattern
@@ -46,7 +48,7 @@ final class GuardProgram {
                 + GateTools.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
                 + (server.getPort() < 0 ? HTTPS_PORT : server.getPort())).orElse("");
         String java = GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
-                + JVM_OPTIONS + " -Dhighlander.guard.root=$root";
+                + jvmOptions() + " -Dhighlander.guard.root=$root";
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path gate = folder.toAbsolutePath().resolve("highlander-gate");
@@ -54,21 +56,26 @@ final class GuardProgram {
         // the agent reaches it as its working directory.
         String script = """
                 #!/bin/sh
+                # Build %13$s
                 export MALLOC_ARENA_MAX=1%7$s
                 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
                 [ -z "$GUARD_JAVA_OPTS" ] || export JDK_JAVA_OPTIONS="$GUARD_JAVA_OPTS"
                 root=%9$s
+                [ "$1" != link ] || export GUARD_ROOT="$3"
                 [ -z "$GUARD_ROOT" ] || { cd "$GUARD_ROOT" || exit; root=/proc/self/cwd; }
                 files="--grant $root/agent/grant --status $root/gate/status"
                 [ "$1" != install ] || exec %8$s install $root/bin --local
-                [ "$1" != adopt ] || exec %1$s -cp %5$s %10$s "$2" "$3"
+                [ "$1" != link ] || exec %8$s watchdog $files -- %8$s link "$2" $root/gate/status
+                [ "$1" != serve ] || LC_ALL=C.UTF-8 exec %8$s keep "$2" -- \\
+                    setpriv --no-new-privs --inh-caps=-all --bounding-set=-all %1$s %11$s %12$s -cp %5$s %6$s serve
+                [ "$1" != adopt ] || exec %1$s %11$s -cp %5$s %10$s "$2" "$3"
                 [ -z "$GUARD_STORE" ] || exec %8$s watchdog $files -- %1$s %2$s -cp %3$s %4$s
-                exec %8$s watchdog $files -- %1$s -cp %5$s %6$s "$@"
+                exec %8$s watchdog $files -- %1$s %11$s -cp %5$s %6$s "$@"
                 """.formatted(java, WITH_STORE, classPath(_ -> true), CrossClusterAgent.class.getName(),
                 classPath(entry -> Files.isDirectory(entry)
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
                 PodAgent.class.getName(), direct, GateTools.quote(gate.toString()),
-                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName());
+                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache(), SHARED, buildTime());
         String problem = installGate(gate);
         if (problem != null) {
             script = "#!/bin/sh\necho " + GateTools.quote(problem) + " >&2\nexit 1\n";
@@ -100,10 +107,35 @@ final class GuardProgram {
         return null;
     }
 
+    /** The image's agent reads the same file. */
+    private static String jvmOptions() throws IOException {
+        try (InputStream file = requireNonNull(NativeGate.class.getResourceAsStream("guard-options"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#"))
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
+    /** The archive and the package have one. */
+    private static String startupCache() {
+        String home = System.getProperty("highlander.home", "");
+        Path cache = Path.of(home, "lib", "guard.aot").toAbsolutePath();
+        return !home.isEmpty() && Files.exists(cache)
+                ? GateTools.quote("-XX:AOTCache=" + cache) + " '-Xlog:aot*=off:stderr'"
+                : "";
+    }
+
+    /** Tells two builds of one version apart. */
+    private static long buildTime() {
+        return classPathEntries().mapToLong(entry -> entry.toFile().lastModified()).max().orElse(0);
+    }
+
+    private static Stream<Path> classPathEntries() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).map(Path::of);
+    }
+
     private static String classPath(Predicate<Path> needed) {
         return GateTools
-                .quote(Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).map(Path::of)
-                        .filter(needed).map(entry -> entry.toAbsolutePath().toString())
+                .quote(classPathEntries().filter(needed).map(entry -> entry.toAbsolutePath().toString())
                         .collect(Collectors.joining(File.pathSeparator)));
     }
 }

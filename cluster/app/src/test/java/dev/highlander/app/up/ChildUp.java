@@ -65,9 +65,12 @@ final class ChildUp implements AutoCloseable {
                 "-Dhighlander.home=" + home(), "-cp", System.getProperty("java.class.path")));
         command.addAll(0, wrapper);
         command.addAll(options);
-        command.addAll(List.of("dev.highlander.app.Main", "up", "--port", "0", "--api-port", "0", "--runtime",
+        command.addAll(List.of("dev.highlander.app.Main", "up", "--port", "0", "--runtime",
                 "process", "--service-cluster-ip-range", TestServices.RANGE.toString()));
         command.addAll(List.of(arguments));
+        if (!command.contains("--api-port")) {
+            command.addAll(List.of("--api-port", "0"));
+        }
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node;
 import dev.highlander.controlplane.node.env.ConfigurationMissing;
 import dev.highlander.controlplane.node.env.Environment;
 import dev.highlander.controlplane.node.env.References;
+import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.controlplane.node.network.HostsFile;
 import dev.highlander.controlplane.node.network.PodNetwork;
@@ -24,6 +25,7 @@ import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
@@ -98,7 +100,9 @@ final class ContainerStarter {
                             .flatMap(archive -> archive.folderFor(pod, container, start.attempt().number())));
             work.obstacles.remove(container.getName());
             work.limits.put(container.getName(), launch.limits());
-            reports.tell(pod, container, "Created", "Created container: " + container.getName());
+            if (!launch.isPlainProcess()) {
+                reports.tell(pod, container, "Created", "Created container: " + container.getName());
+            }
             Optional<String> error = runtime.runsImages() ? startError(start.attempt()) : Optional.empty();
             if (error.isPresent()) {
                 work.postStart.remove(start.attempt());
@@ -200,6 +204,10 @@ final class ContainerStarter {
                     Optional.empty(), home, Optional.empty());
         }
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
+        if (start.init() && runtime.sharesAgents() && SharedAgent.isUsedBy(pod.getSpec())) {
+            return GuardContainers.onHost(Launches.launch(pod, start, environment,
+                    Volumes.mounts(pod, container, made, environment), Optional.empty(), home, Optional.empty()));
+        }
         return Launches.launch(pod, start, environment,
                 mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
                 companion(pod, container), home, runtime.imageUser(Launches.image(container, List.of())));

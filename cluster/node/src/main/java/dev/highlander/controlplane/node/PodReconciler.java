@@ -17,6 +17,7 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.Reconciler;
+import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -48,6 +49,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
+    private static final Duration AGENT_POLL = Duration.ofMillis(100);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
@@ -150,6 +152,10 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
         if (!begun) {
+            if (!pod.isMarkedForDeletion() && SharedAgent.isUsedBy(pod.getSpec())
+                    && runtime.isAgentProcessStarting()) {
+                return Outcome.again(AGENT_POLL);
+            }
             Optional<Pod> claimed = StartClaims.claim(pod, work, reports);
             if (claimed.isEmpty()) {
                 return Outcome.again(AFTER_CONFLICT);

@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.manifest.StaticPod;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -85,6 +86,10 @@ final class PodReports {
     }
 
     void tell(Pod pod, @Nullable Container container, String reason, String message) {
+        if (container != null && SharedAgent.isUsedBy(pod.getSpec())
+                && pod.getSpec().getInitContainers().contains(container)) {
+            return; // the guard's routine steps would cost each run five writes
+        }
         events.record(reference(pod, container), Events.Type.NORMAL, reason, message);
     }
 

@@ -9,6 +9,7 @@ import dev.highlander.controlplane.node.runtime.Limits;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class PodState {
     /** The volumes' paths by name; null before they are set up. */
     @Nullable
     Map<String, Path> volumes;
+    Instant volumesWrittenAt = Instant.EPOCH;
     /** The last volume setup failure, and the number of consecutive ones. */
     @Nullable
     Obstacle preparation;

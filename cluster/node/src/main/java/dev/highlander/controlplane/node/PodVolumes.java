@@ -8,6 +8,7 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.ownership.internal.ExponentialBackoff;
+import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Optional;
 final class PodVolumes implements AutoCloseable {
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(1),
             Duration.ofSeconds(64));
+    private static final Duration GUARD_REFRESH = Duration.ofSeconds(30);
 
     private final ContainerRuntime runtime;
     private final Volumes volumes;
@@ -58,6 +60,10 @@ final class PodVolumes implements AutoCloseable {
      */
     Optional<Obstacle> prepare(PodUid uid, Pod pod, PodState work) {
         boolean over = pod.getMetadata().getDeletionTimestamp() != null;
+        if (SharedAgent.isUsedBy(pod.getSpec()) && PodReconciler.ended(pod)) {
+            forget(uid);
+            return Optional.empty();
+        }
         if (runtime.virtual() || over) {
             return Optional.empty();
         }
@@ -65,7 +71,7 @@ final class PodVolumes implements AutoCloseable {
         if (before != null && clock.instant().isBefore(before.until()) && !work.stale) {
             return Optional.of(before);
         }
-        if (work.volumes != null && !work.stale && !tokens.hasTokens(uid.value())) {
+        if (work.volumes != null && !work.stale && !needsRefresh(uid, pod, work)) {
             return Optional.empty();
         }
         work.stale = false; // Reset first, so that a concurrent change is not lost.
@@ -78,6 +84,7 @@ final class PodVolumes implements AutoCloseable {
             }
             work.preparation = null;
             work.preparationFailures = 0;
+            work.volumesWrittenAt = clock.instant();
             return Optional.empty();
         } catch (IOException e) {
             if (work.volumes == null) {
@@ -87,6 +94,12 @@ final class PodVolumes implements AutoCloseable {
         } catch (VolumeUnavailable e) {
             return hindered(pod, work, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** A guard's volumes show no field of the pod, so only the age of their token matters. */
+    private boolean needsRefresh(PodUid uid, Pod pod, PodState work) {
+        boolean isRecent = Duration.between(work.volumesWrittenAt, clock.instant()).abs().compareTo(GUARD_REFRESH) < 0;
+        return tokens.hasTokens(uid.value()) && !(isRecent && SharedAgent.isUsedBy(pod.getSpec()));
     }
 
     /** Drops a deleted pod's watches and tokens. */

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Tells the pod's probes that the agent has reached the API server, or leaves a warning for them if it cannot. In a manifest of version 0.3.0 the pod's
  * other containers wait for that, so it takes only seconds either way: one of them may be the proxy without which the agent cannot.
  */
-final class AgentStartup {
+record AgentStartup(PodFiles files) {
     static final String UNREACHABLE = "the guard's agent has not reached the API server. If a NetworkPolicy denies egress by default, allow this pod"
             + " to reach the API server; in a service mesh, exclude the API server's address from the redirection, or run"
             + " the proxy as a passive native sidecar before the guarded init containers";
@@ -22,16 +22,14 @@ final class AgentStartup {
     private static final Duration SLOW_START = Duration.ofSeconds(20);
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    private AgentStartup() {}
-
-    static void reached() throws IOException {
-        Files.deleteIfExists(PodLayout.AGENT_WARNING);
+    void reached() throws IOException {
+        Files.deleteIfExists(files.warning());
         started();
     }
 
-    private static void started() throws IOException {
-        if (!Files.exists(PodLayout.AGENT_STARTED)) {
-            Files.writeString(PodLayout.AGENT_STARTED, "");
+    private void started() throws IOException {
+        if (!Files.exists(files.started())) {
+            Files.writeString(files.started(), "");
         }
     }
 
@@ -39,7 +37,7 @@ final class AgentStartup {
      * Waits for {@link #reached}, and after a while counts the agent as started without it. It leaves a warning for the probe only if the API server
      * accepts no connection: the kernel makes that however little CPU the agent gets, so a slow start is not taken for a blocked network.
      */
-    static void await(String host, int port, Consumer<String> log) {
+    void await(String host, int port, Consumer<String> log) {
         try {
             if (isReachedWithin(UNTIL_CHECK)) {
                 return;
@@ -50,7 +48,7 @@ final class AgentStartup {
             }
             if (failure.isPresent()) {
                 log.accept(UNREACHABLE + " error=\"" + failure.get().getMessage() + "\"");
-                Files.writeString(PodLayout.AGENT_WARNING, UNREACHABLE);
+                Files.writeString(files.warning(), UNREACHABLE);
             }
             started();
         } catch (IOException | InterruptedException e) {
@@ -68,8 +66,8 @@ final class AgentStartup {
         }
     }
 
-    private static boolean isReachedWithin(Duration timeout) throws InterruptedException {
-        for (Duration waited = Duration.ZERO; !Files.exists(PodLayout.AGENT_STARTED); waited = waited.plus(POLL)) {
+    private boolean isReachedWithin(Duration timeout) throws InterruptedException {
+        for (Duration waited = Duration.ZERO; !Files.exists(files.started()); waited = waited.plus(POLL)) {
             if (waited.compareTo(timeout) >= 0) {
                 return false;
             }

@@ -26,28 +26,32 @@ final class ContainerHost implements AgentHost {
     private static final int WITNESS_CONNECTIONS = 32;
 
     private final String address;
+    private final PodFiles files;
+    private final AgentScope scope;
     private final TimeSource time;
     private final Consumer<String> log;
 
-    ContainerHost(String address, TimeSource time, Consumer<String> log) {
+    ContainerHost(String address, AgentContext context) {
         this.address = address;
-        this.time = time;
-        this.log = log;
+        this.files = context.files();
+        this.scope = context.scope();
+        this.time = context.time();
+        this.log = context.log();
     }
 
     @Override
     public Gate mainGate() {
-        return PodLayout.FILES;
+        return files.mainGate();
     }
 
     @Override
     public Gate gate(GuardedContainer container) {
-        return container.files(PodLayout.FILES);
+        return container.files(files.mainGate());
     }
 
     @Override
     public ProbeFiles probeFiles() {
-        return new ProbeFiles(PodLayout.GRANT_VOLUME, PodLayout.STATUS_VOLUME);
+        return new ProbeFiles(files.grantVolume(), files.statusVolume());
     }
 
     @Override
@@ -57,7 +61,7 @@ final class ContainerHost implements AgentHost {
 
     @Override
     public Holder.Memory memory(String name) {
-        return new MemoryFile(PodLayout.GRANT_VOLUME.resolve(name));
+        return new MemoryFile(files.grantVolume().resolve(name));
     }
 
     @Override
@@ -77,7 +81,9 @@ final class ContainerHost implements AgentHost {
 
     @Override
     public Network network() {
-        return UdpNetwork.keepingSockets();
+        UdpNetwork network = UdpNetwork.keepingSockets();
+        scope.own(network::close);
+        return network;
     }
 
     @Override
@@ -85,6 +91,7 @@ final class ContainerHost implements AgentHost {
         try {
             WitnessServer server = WitnessServer.bind(InetAddress.ofLiteral(address), WitnessServer.PORT,
                     WITNESS_CONNECTIONS);
+            scope.own(server::close);
             Promises witness = new Promises(
                     new Witness(me.name(), me.podUid(), Witness.agentId(Datagrams.random()), server.host(),
                             server.port(), me.node(),

@@ -21,8 +21,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -31,9 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, {@code agent} is the sidecar. With {@code --local} before either, the
+ * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, {@code agent} is the sidecar, and {@code serve} an {@link AgentServer}. With {@code --local} before either, the
  * pod's containers are processes of this machine.
  */
 public final class PodAgent implements Agent.Listener {
@@ -47,10 +47,13 @@ public final class PodAgent implements Agent.Listener {
     /** For a request on which the restart of a program waits. */
     private static final Duration QUICK = Duration.ofSeconds(1);
 
-    private final TimeSource time;
-    private final InstantSource clock;
+    private final AgentContext context;
+    private final AgentScope scope;
+    private final AgentStartup startup;
     private final Duration duration;
     private final boolean belongsToJob;
+    /** When watches and a token of its own become worth their cost, in the nanoseconds of {@link TimeSource}. */
+    private final long longLivedAt;
     private final String apiHost;
     private final int apiPort;
     private final InClusterApi api;
@@ -69,48 +72,49 @@ public final class PodAgent implements Agent.Listener {
     private volatile boolean terminating;
     private volatile String kubernetesVersion = "";
     private String waitsFor = "?";
-    private boolean warmedUp;
     private Optional<GateStatus.State> claimState = Optional.empty();
 
-    private PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
-            throws IOException {
-        this.time = time;
-        this.clock = clock;
-        this.duration = Duration.ofMillis(Long.parseLong(required(environment, Variable.GUARD_LEASE_MILLIS.name())));
+    PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, AgentContext context) throws IOException {
+        TimeSource time = context.time();
+        PodFiles files = context.files();
+        this.context = context;
+        this.scope = context.scope();
+        this.startup = new AgentStartup(files);
+        this.duration = leaseDuration(environment);
         String name = required(environment, Variable.POD_NAME.name());
         String namespace = required(environment, Variable.POD_NAMESPACE.name());
         String leaseName = required(environment, Variable.GUARD_LEASE.name());
         this.apiHost = required(environment, "KUBERNETES_SERVICE_HOST");
         this.apiPort = Integer.parseInt(required(environment, "KUBERNETES_SERVICE_PORT"));
-        Path authority = PodLayout.POD_CREDENTIALS.resolve("ca.crt");
-        this.api = new InClusterApi(apiHost, Integer.toString(apiPort),
-                Files.exists(authority) ? authority : PodLayout.CREDENTIALS.resolve("ca.crt"),
-                new AgentTokens(PodLayout.CREDENTIALS.resolve("token"), PodLayout.POD_CREDENTIALS.resolve("token"),
+        this.api = new InClusterApi(apiHost, Integer.toString(apiPort), files.authorities(),
+                new AgentTokens(files.credentials().resolve("token"), files.podCredentials().resolve("token"),
                         namespace, leaseName.replaceFirst("\\.$", ""), time),
-                duration, time);
+                duration, time, context.connections(), scope);
+        scope.own(api::close);
         this.object = new RemoteLeaseObject(api.within(this::requestTimeout, this::whileWaiting), namespace,
                 PodLayout.leaseName(leaseName, name));
         KubernetesApi background = api
                 .within(() -> Collections.max(List.of(duration.multipliedBy(2).dividedBy(3), SHORTEST_TIMEOUT)));
-        this.cache = new WatchCache(background, api::watch, Thread.ofPlatform().daemon().name("watch")::start,
+        this.cache = new WatchCache(background, api::watch, this::startWatch,
                 roleChanged::release, time, this::log);
         this.belongsToJob = !environment.getOrDefault(Variable.GUARD_JOB.name(), "").isEmpty();
+        this.longLivedAt = time.nanos() + (belongsToJob ? context.shortRun().toNanos() : 0);
         this.parts = new AgentParts(environment,
                 new AgentParts.ApiServer(cache, api.within(this::requestTimeout), api.within(() -> QUICK), background,
                         object,
                         new RemoteLeaseObject(this::sendCached, namespace, PodLayout.leaseName(leaseName, name)),
                         other -> new RemoteLeaseObject(background, namespace, other)),
-                new ContainerHost(environment.getOrDefault(Variable.POD_IP.name(), ""), time, this::log), shared, this,
-                time, clock, this::log);
+                new ContainerHost(environment.getOrDefault(Variable.POD_IP.name(), ""), context), shared, this,
+                time, context.clock(), this::log);
         this.drill = new Drill(parts.gates::current, duration, time, this::log);
         this.scaler = new StandbyScaler(api, namespace, environment);
-        this.probes = new ProbeServer(PodLayout.GRANT_VOLUME.resolve("probes"), () -> kubernetesVersion, time);
+        this.probes = new ProbeServer(files.grantVolume().resolve("probes"), () -> kubernetesVersion, time);
     }
 
     /** Runs the agent of a pod that must also hold a lease in a store that clusters share. The store stays the caller's. */
     public static void runWith(LeaseStore shared, Map<String, String> environment, TimeSource time, InstantSource clock)
             throws IOException, InterruptedException {
-        new PodAgent(environment, Optional.of(shared), time, clock).run();
+        OwnProcess.run(environment, Optional.of(shared), time, clock);
     }
 
     /** Runs a subcommand. */
@@ -126,7 +130,9 @@ public final class PodAgent implements Agent.Listener {
                 throw new IOException(
                         "GUARD_STORE is set, but this agent cannot reach a shared store; use the controller's image as cluster.guardImage");
             }
-            new PodAgent(System.getenv(), Optional.empty(), new SystemTime("timer"), InstantSource.system()).run();
+            OwnProcess.run(System.getenv(), Optional.empty(), new SystemTime("timer"), InstantSource.system());
+        } else if (words.contains("serve") && System.inheritedChannel() instanceof ServerSocketChannel socket) {
+            new AgentServer(socket, new SystemTime("timer"), InstantSource.system()).run(System.out);
         } else {
             System.err.println("usage: highlander-guard [--local] install|agent; it is meant to run in guarded pods");
             System.exit(2);
@@ -188,6 +194,10 @@ public final class PodAgent implements Agent.Listener {
                 + silence.toMillis());
     }
 
+    static Duration leaseDuration(Map<String, String> environment) throws IOException {
+        return Duration.ofMillis(Long.parseLong(required(environment, Variable.GUARD_LEASE_MILLIS.name())));
+    }
+
     private void whileWaiting() throws IOException {
         parts.agent.whileWaiting();
     }
@@ -224,38 +234,31 @@ public final class PodAgent implements Agent.Listener {
     private void startThreads() {
         for (GuardedContainer container : parts.containers) {
             repeat("gate-events", "follow the gate", WATCH_RETRY,
-                    () -> GateEvents.follow(container.files(PodLayout.FILES), () -> {
+                    () -> GateEvents.follow(container.files(context.files().mainGate()), () -> {
                         changed.release();
                         gatesChanged.release();
                     }));
         }
-        new RepeatedTask("grant the gates", this::log, this::keepGates).start("gates", gatesChanged,
+        new RepeatedTask("grant the gates", this::log, this::keepGates).start(scope, "gates", gatesChanged,
                 () -> parts.gates.isSteady() ? STEADY_GATES_POLL : GATES_POLL);
         repeat("probes", "serve probes", WATCH_RETRY, probes::serve);
-        repeat("lease-watch", "watch the lease", WATCH_RETRY, () -> cache.follow(object.path(), event -> {
-            parts.witnesses.announce(event);
-            drill.announce(event);
-            object.announce(event);
-            changed.release();
-        }));
-        new RepeatedTask("choose witnesses, or offer to be one", this::log, parts.witnesses::maintain).start(
-                "witnesses",
-                offersChanged, duration.dividedBy(6));
+        startWatch(() -> repeat("lease-watch", "watch the lease", WATCH_RETRY, this::watchLease));
+        new RepeatedTask("choose witnesses, or offer to be one", this::log, parts.witnesses::maintain).start(scope,
+                "witnesses", offersChanged, duration.dividedBy(6));
         // The label comes first, as clients wait for it.
         new RepeatedTask("read or label the pod", this::log, parts::labelPod, this::keepPod,
-                api::refreshToken, new HeapTrimmer()::trim).start("own-pod", roleChanged, duration.dividedBy(3));
-        Thread.ofPlatform().daemon().name("startup").start(() -> AgentStartup.await(apiHost, apiPort, this::log));
+                this::refreshToken, context.upkeep()).start(scope, "own-pod", roleChanged, duration.dividedBy(3));
+        scope.start("startup", () -> startup.await(apiHost, apiPort, this::log));
         if (scaler.isDue()) {
             repeat("standbys", "scale to the standbys", duration.dividedBy(3), scaler::scale);
         }
     }
 
-    private void run() throws InterruptedException {
-        startThreads();
-        // After SIGTERM it goes on until every program has stopped, however long that takes.
-        Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
+    /** After {@link #terminate} it goes on until every program has stopped, however long that takes. */
+    void run() throws InterruptedException {
         try {
-            while (true) {
+            startThreads();
+            while (!scope.hasEnded()) {
                 // A process's pod ends with its program. A release at that SIGTERM would spare the drill the lease's expiry.
                 boolean drilling = drill.pausesAgent();
                 boolean last = terminating && !drilling;
@@ -278,13 +281,35 @@ public final class PodAgent implements Agent.Listener {
         }
     }
 
+    private void startWatch(Runnable watch) {
+        scope.start("watch", () -> {
+            try {
+                TimeUnit.NANOSECONDS.sleep(longLivedAt - context.time().nanos());
+                watch.run();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt(); // the agent has ended
+            }
+        });
+    }
+
+    private void watchLease() throws IOException {
+        cache.follow(object.path(), event -> {
+            parts.witnesses.announce(event);
+            drill.announce(event);
+            object.announce(event);
+            changed.release();
+        });
+    }
+
+    private void refreshToken() throws IOException {
+        if (context.time().nanos() - longLivedAt >= 0) {
+            api.refreshToken();
+        }
+    }
+
     private void keepPod() throws IOException {
         parts.keepPod();
-        AgentStartup.reached();
-        if (!warmedUp) {
-            warmedUp = true;
-            WarmUp.run(duration, time, clock);
-        }
+        startup.reached();
         if (kubernetesVersion.isEmpty()) {
             // For the User-Agent of probes.
             Map<String, String> version = Json.flatten(api.send("GET", "/version", "").succeeded());
@@ -292,10 +317,15 @@ public final class PodAgent implements Agent.Listener {
         }
     }
 
-    private void awaitEnd() {
+    /** What SIGTERM does. */
+    void terminate() {
         parts.gates.terminate();
         terminating = true;
         changed.release();
+    }
+
+    void terminateAndWait() {
+        terminate();
         try {
             finished.await();
         } catch (InterruptedException _) {
@@ -304,10 +334,10 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void repeat(String thread, String what, Duration period, RepeatedTask.Step step) {
-        new RepeatedTask(what, this::log, step).start(thread, new Semaphore(0), period);
+        new RepeatedTask(what, this::log, step).start(scope, thread, new Semaphore(0), period);
     }
 
     private void log(String line) {
-        System.err.println(clock.instant() + " " + line);
+        context.log().accept(line);
     }
 }

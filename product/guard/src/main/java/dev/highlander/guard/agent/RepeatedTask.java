@@ -27,20 +27,20 @@ final class RepeatedTask {
         this.log = log;
     }
 
-    /** Takes a turn after each period, or sooner when woken, for as long as the process lives. */
-    void start(String thread, Semaphore wakeUp, Duration period) {
-        start(thread, wakeUp, () -> period);
+    /** Takes a turn after each period, or sooner when woken, for as long as the agent lives. */
+    void start(AgentScope scope, String thread, Semaphore wakeUp, Duration period) {
+        start(scope, thread, wakeUp, () -> period);
     }
 
     /** The same with a period that is asked for after each turn. */
-    void start(String thread, Semaphore wakeUp, Supplier<Duration> period) {
-        Thread.ofPlatform().daemon().name(thread).uncaughtExceptionHandler(this::halt).start(() -> {
-            while (true) {
+    void start(AgentScope scope, String thread, Semaphore wakeUp, Supplier<Duration> period) {
+        scope.start(thread, () -> {
+            while (!scope.hasEnded()) {
                 runOnce();
                 try {
                     sleep(wakeUp, period.get());
                 } catch (InterruptedException _) {
-                    log.accept("interrupted while waiting to " + what); // nothing does
+                    return; // only the end of the scope interrupts
                 }
             }
         });
@@ -68,16 +68,7 @@ final class RepeatedTask {
         }
     }
 
-    /** After an {@link Error}, the agent must not go on renewing without this task. The watchdog starts another. */
-    private void halt(Thread thread, Throwable error) {
-        try {
-            log.accept("the agent exits thread=" + thread.getName() + " error=\"" + describe(error) + "\"");
-        } finally {
-            Runtime.getRuntime().halt(1);
-        }
-    }
-
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         return failure instanceof IOException
                 ? String.valueOf(failure.getMessage())
                 : failure + " at " + Arrays.stream(failure.getStackTrace()).limit(5).toList();

@@ -38,6 +38,16 @@ public interface ContainerRuntime extends AutoCloseable {
         return false;
     }
 
+    /** Whether one process runs the agents of all host programs with {@code failover}. */
+    default boolean sharesAgents() {
+        return false;
+    }
+
+    /** Starts that process if necessary, and returns whether a pod that needs it should wait a moment longer. */
+    default boolean isAgentProcessStarting() {
+        return false;
+    }
+
     /** The PIDs that a run of a host program still waits for, after its command has exited. */
     default List<Long> remainingProcesses(PodUid pod) {
         return List.of();

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.scheduler.model;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
@@ -35,7 +36,10 @@ final class PodResources {
         }
         Resources sidecars = Resources.NONE;
         Resources starting = Resources.NONE;
-        for (Container container : requireNonNullElse(spec.getInitContainers(), List.<Container>of())) {
+        List<Container> inits = SharedAgent.isUsedBy(spec)
+                ? List.of()
+                : requireNonNullElse(spec.getInitContainers(), List.<Container>of());
+        for (Container container : inits) {
             Resources request = request(container, assume);
             if ("Always".equals(container.getRestartPolicy())) {
                 running = running.plus(request);

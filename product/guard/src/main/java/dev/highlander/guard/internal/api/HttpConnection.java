@@ -54,6 +54,10 @@ final class HttpConnection implements Closeable {
         this.port = port;
     }
 
+    boolean leadsTo(SSLSocketFactory otherTls, String otherHost, int otherPort) {
+        return tls.equals(otherTls) && host.equals(otherHost) && port == otherPort;
+    }
+
     /** Whether its last response has been read to the end, and the server keeps the connection. */
     boolean isReusable() {
         return reusable && !tcp.isClosed();

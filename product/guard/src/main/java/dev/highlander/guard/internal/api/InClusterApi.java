@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -50,8 +51,7 @@ public final class InClusterApi implements KubernetesApi {
     private final Duration slice;
     private final TimeSource time;
     /** A request has a thread of its own, so that its caller can stop waiting even during a handshake that gets no CPU. */
-    private final ExecutorService senders = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD.toSeconds(),
-            TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("request").factory());
+    private final ExecutorService senders;
 
     /** Takes the lines of a watch. */
     public interface Lines {
@@ -78,8 +78,17 @@ public final class InClusterApi implements KubernetesApi {
      */
     public InClusterApi(String host, String port, Path authorities, AgentTokens tokens, Duration lease,
             TimeSource time) throws IOException {
+        this(host, port, authorities, tokens, lease, time, new SharedConnections(0),
+                Thread.ofPlatform().daemon().name("request").factory());
+    }
+
+    /** The same, with the connections of its process and the threads of its agent. */
+    public InClusterApi(String host, String port, Path authorities, AgentTokens tokens, Duration lease, TimeSource time,
+            SharedConnections connections, ThreadFactory threads) throws IOException {
+        this.senders = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD.toSeconds(), TimeUnit.SECONDS,
+                new SynchronousQueue<>(), threads);
         this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities);
+        this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities, connections);
         this.tokens = tokens;
         this.timeout = lease.multipliedBy(2).dividedBy(3);
         this.slice = lease.dividedBy(30);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
@@ -59,10 +60,22 @@ public final class ProbeServer {
             // The program may run as another user.
             Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rw-rw-rw-"));
             while (true) {
-                SocketChannel client = server.accept();
-                slots.acquireUninterruptibly();
+                SocketChannel client = accept(server);
                 Thread.ofPlatform().daemon().name("probe").start(() -> respond(client));
             }
+        }
+    }
+
+    /** Takes a slot for the client. An interrupt ends either wait. */
+    private SocketChannel accept(ServerSocketChannel server) throws IOException {
+        SocketChannel client = server.accept();
+        try {
+            slots.acquire();
+            return client;
+        } catch (InterruptedException _) {
+            client.close();
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("no longer serving probes");
         }
     }
 

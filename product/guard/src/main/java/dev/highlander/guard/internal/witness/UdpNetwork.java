@@ -15,6 +15,7 @@ public final class UdpNetwork implements Network {
     /** Sockets for later questions. */
     private final Queue<WitnessClient> idle = new ConcurrentLinkedQueue<>();
     private final boolean keepsSockets;
+    private volatile boolean closed;
 
     /** For occasional questions, each of which gets its own sockets. */
     public UdpNetwork() {
@@ -35,6 +36,9 @@ public final class UdpNetwork implements Network {
         if (witnesses.isEmpty()) {
             return Map.of();
         }
+        if (closed) {
+            throw new IOException("the client of the witnesses is closed");
+        }
         WitnessClient kept = idle.poll();
         WitnessClient client = kept == null ? new WitnessClient() : kept;
         boolean keep = false;
@@ -49,6 +53,17 @@ public final class UdpNetwork implements Network {
             } else {
                 client.close();
             }
+            if (closed) {
+                close();
+            }
+        }
+    }
+
+    /** Closes the sockets that it has kept, and sends no further request. */
+    public void close() throws IOException {
+        closed = true;
+        for (WitnessClient client = idle.poll(); client != null; client = idle.poll()) {
+            client.close();
         }
     }
 }

@@ -59,6 +59,14 @@ final class GuardLinks {
         }
     }
 
+    /** If the mount is the volume of the tools, fills it as install.c does, but with links. */
+    static void linkGate(Mount mount, Path gate) throws IOException {
+        if (mount.target().equals(MOUNT_ROOT + TOOLS)) {
+            link(mount.source().resolve("highlander-gate"), gate);
+            link(mount.source().resolve("subreaper"), gate);
+        }
+    }
+
     /** Returns the command with the guard's paths replaced. */
     List<String> relocate(List<String> command) {
         List<String> words = new ArrayList<>();

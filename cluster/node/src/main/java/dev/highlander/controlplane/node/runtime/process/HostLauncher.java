@@ -1,8 +1,10 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,9 +45,12 @@ record HostLauncher(Machine machine) {
         }
 
         List<String> command = launch.program().words();
+        boolean isAgent = GuardContainers.isOnHost(launch, SharedAgent.AGENT);
         // A host program has no mounts but the guard's.
         if (!launch.mounts().isEmpty()) {
             new GuardLinks(draft.path()).create(launch.mounts(), machine.isolation());
+        }
+        if (!launch.mounts().isEmpty() && !isAgent) {
             int separator = command.indexOf("--");
             List<String> gate = new GuardLinks(directory.path())
                     .hostGate(command.subList(0, Math.max(0, separator)), mode);
@@ -61,7 +66,7 @@ record HostLauncher(Machine machine) {
         }
 
         List<Path> cgroups = List.of();
-        if (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0) {
+        if (isAgent || (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0)) {
             draft.create("unconfined", "");
         } else {
             cgroups = machine.cgroups().create(launch.attempt(), launch.limits());

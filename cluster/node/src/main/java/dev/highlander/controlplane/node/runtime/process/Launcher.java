@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.runtime.Execution;
 import dev.highlander.controlplane.node.runtime.Launch;
+import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,10 +52,7 @@ final class Launcher {
     /** Creates the attempt's directory under a temporary name and renames it, so that it is always complete. */
     AttemptDirectory prepare(Launch launch) throws StartRefused, IOException, InterruptedException {
         AttemptDirectory directory = directories.attempt(launch.attempt());
-        AttemptDirectory draft = new AttemptDirectory(launch.attempt(), directory.path().resolveSibling(".draft"));
-        directories.deleteIfDiscarded(launch.attempt());
-        FileTree.delete(draft.path());
-        Files.createDirectories(draft.path());
+        AttemptDirectory draft = createDraft(directory);
         try {
             draft.create("streak", launch.streak() + "\n");
             draft.create("stdout", "");
@@ -70,6 +69,25 @@ final class Launcher {
             throw e;
         }
         return directory;
+    }
+
+    /** Does the work of the guard's installer without a process, and records that as its successful attempt. */
+    void installGate(Launch installer, Path gate, Instant now) throws IOException {
+        for (Mount tools : installer.mounts()) {
+            GuardLinks.linkGate(tools, gate);
+        }
+        AttemptDirectory directory = directories.attempt(installer.attempt());
+        AttemptDirectory draft = createDraft(directory);
+        draft.end(new AttemptDirectory.Ending("", now.toEpochMilli(), now.toEpochMilli(), 0, "Completed", ""));
+        Files.move(draft.path(), directory.path(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private AttemptDirectory createDraft(AttemptDirectory directory) throws IOException {
+        AttemptDirectory draft = new AttemptDirectory(directory.attempt(), directory.path().resolveSibling(".draft"));
+        directories.deleteIfDiscarded(directory.attempt());
+        FileTree.delete(draft.path());
+        Files.createDirectories(draft.path());
+        return draft;
     }
 
     /**
@@ -128,7 +146,7 @@ final class Launcher {
         return new ProcessExecution(builder.start(), terminal);
     }
 
-    private static ProcessBuilder builder(List<String> words) {
+    static ProcessBuilder builder(List<String> words) {
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.directory(Path.of("/").toFile());
         builder.environment().clear();

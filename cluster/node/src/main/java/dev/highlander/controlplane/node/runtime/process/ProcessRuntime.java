@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
@@ -20,6 +21,7 @@ import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
+import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -71,6 +73,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
     private final PodRecords records;
+    private final Optional<AgentProcess> agents;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
     private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange,
@@ -88,6 +91,7 @@ public final class ProcessRuntime implements ContainerRuntime {
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
         this.podRange = podRange;
+        this.agents = AgentProcess.open(directory, machine, System::nanoTime);
         this.commands = new CommandResolver(programs(directory).toAbsolutePath());
     }
 
@@ -169,6 +173,16 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+    public boolean sharesAgents() {
+        return agents.isPresent();
+    }
+
+    @Override
+    public boolean isAgentProcessStarting() {
+        return agents.isPresent() && agents.get().isStarting();
+    }
+
+    @Override
     public List<Long> remainingProcesses(PodUid pod) {
         return hostStops.remaining(pod);
     }
@@ -240,7 +254,16 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public void start(Launch asked, Optional<Path> archiveFolder)
             throws StartRefused, IOException, InterruptedException {
-        new AttemptStarter(directories, launcher, watch, supervision).start(commands.resolve(asked), archiveFolder);
+        Launch launch = commands.resolve(asked);
+        if (GuardContainers.isOnHost(launch, SharedAgent.INSTALLER)) {
+            launcher.installGate(launch, commands.programs().resolve(SharedAgent.INSTALLER), clock.instant());
+            return;
+        }
+        if (GuardContainers.isOnHost(launch, SharedAgent.AGENT) && agents.isPresent()) {
+            Path links = new GuardLinks(directories.attempt(launch.attempt()).path()).root();
+            launch = CommandResolver.withWords(launch, agents.get().linkCommand(links));
+        }
+        new AttemptStarter(directories, launcher, watch, supervision).start(launch, archiveFolder);
     }
 
     @Override
@@ -364,6 +387,7 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
+        agents.ifPresent(AgentProcess::close);
         archive.close();
         try {
             watch.close();

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.provision;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
@@ -23,6 +24,7 @@ import dev.highlander.workloads.internal.pipeline.plan.Planner;
 import dev.highlander.workloads.internal.pipeline.plan.Removal;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -31,6 +33,7 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -146,7 +149,7 @@ public final class GuardProvisioner {
         if (last != null && owner.isPresent() && grants.coversPods(snapshot, settings)
                 && last.rights.equals(rights(snapshot, settings, owner.get()))
                 && (!snapshot.tracked().guard().status().holder().isEmpty()
-                        || time.since(last.at).compareTo(REPAIR) < 0)) {
+                        || time.since(last.at).compareTo(REPAIR) < 0 || isHostJobWithoutWaitingRun(snapshot))) {
             return Optional.empty();
         }
         Optional<Plan> clash = findClash(snapshot);
@@ -233,6 +236,15 @@ public final class GuardProvisioner {
         return snapshot.rendering().orElseThrow().spec() instanceof PersistentSpec set
                 ? Math.max(set.replicas(), highestOrdinal(guardedPods(snapshot)) + 1)
                 : 1;
+    }
+
+    /** Such a job rarely has a holder, and a server may have hundreds. Its rights are repaired only when a run gets no lease. */
+    private static boolean isHostJobWithoutWaitingRun(Snapshot snapshot) {
+        Instant overdue = snapshot.now().minus(REPAIR);
+        return snapshot.rendering().orElseThrow().spec() instanceof CronJobSpec job && job.template().failsOver()
+                && guardedPods(snapshot).stream()
+                        .noneMatch(
+                                pod -> Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp()).isBefore(overdue));
     }
 
     private static List<Pod> guardedPods(Snapshot snapshot) {

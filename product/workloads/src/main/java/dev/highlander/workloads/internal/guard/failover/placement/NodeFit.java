@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.guard.failover.placement;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.select.LabelQuery;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
@@ -15,6 +16,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.math.BigDecimal;
@@ -89,8 +91,16 @@ public final class NodeFit {
         return node.getStatus().getAllocatable().entrySet().stream()
                 .filter(resource -> RESOURCES.contains(resource.getKey()))
                 .allMatch(resource -> Stream.concat(Stream.of(pod), others.stream())
-                        .map(each -> PodUsage.of(each, resource.getKey())).reduce(BigDecimal.ZERO, BigDecimal::add)
+                        .map(each -> reserved(each, resource.getKey())).reduce(BigDecimal.ZERO, BigDecimal::add)
                         .compareTo(resource.getValue().getNumericalAmount()) <= 0);
+    }
+
+    private static BigDecimal reserved(Pod pod, String resource) {
+        if (SharedAgent.isUsedBy(pod.getSpec())) {
+            return PodUsage.of(new PodBuilder(pod).editSpec().withInitContainers(List.of()).endSpec().build(),
+                    resource);
+        }
+        return PodUsage.of(pod, resource);
     }
 
     /** Whether a node's pods satisfy the affinity of one like this, and conflict with it neither by anti-affinity nor by a host port. */

@@ -1,0 +1,55 @@
+package dev.highlander.guard.agent;
+
+import dev.highlander.guard.internal.api.SharedConnections;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs the agent of one pod in a JVM of its own. */
+final class OwnProcess {
+    private final Duration lease;
+    private final TimeSource time;
+    private final InstantSource clock;
+    private final HeapTrimmer heap = new HeapTrimmer();
+    private boolean warmedUp;
+
+    private OwnProcess(Duration lease, TimeSource time, InstantSource clock) {
+        this.lease = lease;
+        this.time = time;
+        this.clock = clock;
+    }
+
+    static void run(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
+            throws IOException, InterruptedException {
+        OwnProcess process = new OwnProcess(PodAgent.leaseDuration(environment), time, clock);
+        PodAgent agent = new PodAgent(environment, shared, new AgentContext(PodFiles.OWN, new AgentScope(process::halt),
+                new SharedConnections(0), process::upkeep, Duration.ZERO, process::log, time, clock));
+        Runtime.getRuntime().addShutdownHook(new Thread(agent::terminateAndWait, "shutdown"));
+        agent.run();
+    }
+
+    private void upkeep() throws IOException {
+        if (!warmedUp) {
+            warmedUp = true;
+            WarmUp.run(lease, time, clock);
+        }
+        heap.trim();
+    }
+
+    /** The watchdog starts another agent. */
+    private void halt(Thread thread, Throwable error) {
+        try {
+            log(AgentScope.describeExit(thread, error));
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private void log(String line) {
+        System.err.println(clock.instant() + " " + line);
+    }
+}
