@@ -3,12 +3,15 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.WorkloadKind;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -74,6 +77,37 @@ class ObjectUpdatesTest {
         assertThat(cluster.kubelet.started("t")).hasSize(1);
     }
 
+    @Test
+    void aRecreatedSetKeepsItsPodsAndOtherManagersFields() {
+        String spec = "image: app, args: [t], replicas: 1, env: {%s: x}, persistentVolumes: [{name: d, mountPath: /d, size: %s}]";
+        cluster.apply(WorkloadKind.PERSISTENT, "t", spec.formatted("OLD", "1Gi"));
+        cluster.lead();
+        cluster.until("it runs", () -> cluster.status("t").healthy());
+        edit(one(PersistentVolumeClaim.class), "{'spec':{'volumeName':'disk'}}");
+        reportCapacity("3Gi");
+        edit(one(StatefulSet.class), "{'metadata':{'labels':{'team':'x'}},'spec':{'revisionHistoryLimit':7,"
+                + "'template':{'metadata':{'annotations':{'kubectl.kubernetes.io/restartedAt':'noon'}}}}}");
+        cluster.until("it has restarted", () -> cluster.kubelet.started("t").size() == 2);
+        StatefulSet before = one(StatefulSet.class);
+
+        StatefulSet resized = recreate(spec.formatted("OLD", "2Gi"));
+        assertThat(resized.getSpec().getTemplate()).isEqualTo(before.getSpec().getTemplate());
+        assertThat(resized.getSpec().getVolumeClaimTemplates().getFirst().getSpec().getResources().getRequests())
+                .containsEntry("storage", new Quantity("2Gi"));
+        assertThat(cluster.kubelet.started("t")).hasSize(2);
+
+        StatefulSet changed = recreate(spec.formatted("NEW", "3Gi"));
+        assertThat(changed.getSpec().getTemplate().getSpec().getContainers().getFirst().getEnv())
+                .extracting(EnvVar::getName).contains("NEW").doesNotContain("OLD");
+        assertThat(changed.getSpec().getRevisionHistoryLimit()).isEqualTo(7);
+        assertThat(cluster.kubelet.started("t")).hasSize(3);
+
+        StatefulSet renamed = recreate(spec.formatted("NEW", "3Gi").replace("name: d", "name: e"));
+        assertThat(renamed.getSpec().getTemplate().getSpec().getContainers().getFirst().getVolumeMounts())
+                .extracting(VolumeMount::getName).containsExactly("e");
+        assertThat(renamed.getMetadata().getLabels()).containsEntry("team", "x");
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
     void aLeaderWithoutAFileRemovesNothing(WorkloadKind kind) {
@@ -91,6 +125,17 @@ class ObjectUpdatesTest {
 
         cluster.leader().pruneFileWorkloads(true);
         cluster.until("it is removed", () -> cluster.all(Pod.class).isEmpty());
+    }
+
+    private StatefulSet recreate(String spec) {
+        String uid = one(StatefulSet.class).getMetadata().getUid();
+        long generation = cluster.status("t").observedGeneration();
+        cluster.apply(WorkloadKind.PERSISTENT, "t", spec);
+        cluster.until("the set is recreated", () -> cluster.status("t").observedGeneration() > generation
+                && cluster.all(StatefulSet.class).stream().anyMatch(set -> !set.getMetadata().getUid().equals(uid)));
+        cluster.idle();
+        cluster.until("it is healthy", () -> cluster.status("t").healthy());
+        return one(StatefulSet.class);
     }
 
     private void reportCapacity(String size) {

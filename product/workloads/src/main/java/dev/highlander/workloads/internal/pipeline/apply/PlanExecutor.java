@@ -21,13 +21,9 @@ import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +40,7 @@ public final class PlanExecutor {
     private final MetricsRecorder metrics;
     private final WorkloadListener listener;
     private final ApiWriter api;
-    /** Objects that were deleted to be recreated, kept for the labels and annotations that others had put on them. */
-    private final Map<WorkloadKey, Map<ObjectName, HasMetadata>> recreating;
+    private final ObjectRecreator recreator;
 
     public PlanExecutor(LeaderApi leader, PendingWrites pending, Tracker tracker, RecordStore records,
             PodPlacement placement, MetricsRecorder metrics, WorkloadListener listener) {
@@ -57,7 +52,7 @@ public final class PlanExecutor {
         this.listener = listener;
         this.leader = leader;
         this.api = leader.api();
-        this.recreating = leader.memory().newMap();
+        this.recreator = new ObjectRecreator(leader);
     }
 
     /** Applies the actions in order. Returns another plan if one meets an object that the cache does not show. */
@@ -98,8 +93,7 @@ public final class PlanExecutor {
             }
             case Action.Fence(HasMetadata object) -> pending.written(key, api.fence(object));
             case Action.Recreate(HasMetadata object) -> {
-                recreating.computeIfAbsent(key, _ -> new HashMap<>()).put(ObjectName.of(object), object);
-                deleted(key, object, object instanceof StatefulSet ? api.deleteOrphaning(object) : api.delete(object));
+                deleted(key, object, recreator.delete(key, object));
                 event(snapshot, object, Reason.Renewing, "recreating", ": an immutable field has changed");
             }
             case Action.Stop stop -> stop(snapshot, stop);
@@ -119,12 +113,13 @@ public final class PlanExecutor {
             PodTemplates.annotate(object.getMetadata(), Marks.OWN_NAMES,
                     String.join(",", new MarkedObject(object).ownNames()));
         }
-        HasMetadata created = api.create(desired, owner(snapshot));
-        written(snapshot.key(), created);
-        Optional.ofNullable(recreating.get(snapshot.key())).map(deleted -> deleted.remove(ObjectName.of(created)))
-                .map(PlanExecutor::foreignMetadata)
-                .filter(patch -> !patch.isEmpty())
-                .ifPresent(patch -> written(snapshot.key(), api.patchPreserved(created, patch)));
+        Optional<HasMetadata> owner = owner(snapshot);
+        HasMetadata created = recreator.createSuccessor(snapshot.key(), desired, owner).orElse(null);
+        if (created == null) {
+            created = api.create(desired, owner);
+            tracker.written(snapshot.key(), created); // Not for a successor, which may still differ from the spec.
+        }
+        pending.written(snapshot.key(), created);
         metrics.created(snapshot.key());
         event(snapshot, created, Reason.Created, "created", "");
     }
@@ -191,18 +186,6 @@ public final class PlanExecutor {
         return snapshot.owner().map(HasMetadata.class::cast)
                 .or(() -> Optional.of(snapshot.key()).filter(key -> key.kind() == WorkloadKind.PROCESS)
                         .map(key -> records.fileOwner(api, leader.reader(), key.namespace())));
-    }
-
-    /** A merge patch with the labels and annotations that are neither the controller's nor the workload's. */
-    private static ObjectNode foreignMetadata(HasMetadata old) {
-        List<String> own = List.of(new MarkedObject(old).annotation(Marks.OWN_NAMES).split(",", -1));
-        ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        Map.of("/metadata/labels", old.getMetadata().getLabels(), "/metadata/annotations",
-                old.getMetadata().getAnnotations())
-                .forEach((path, entries) -> entries.entrySet().stream()
-                        .filter(entry -> !Marks.isMark(entry.getKey()) && !own.contains(entry.getKey()))
-                        .forEach(entry -> patch.withObject(path).put(entry.getKey(), entry.getValue())));
-        return patch;
     }
 
     private void written(WorkloadKey key, HasMetadata response) {
