@@ -73,10 +73,11 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
             return result;
         }
         HasMetadata main = render(workload);
-        dryRun(main, result.errors, result.warnings);
+        UpdateQuota quota = new UpdateQuota(api, settings.identity().tenant(), workload);
+        dryRun(main, quota, result.errors, result.warnings);
         if (result.errors.isEmpty() && !(main instanceof Pod)) {
             Pod pod = PodTrial.podOf(new ManifestObject(ManifestObject.JSON.valueToTree(main)));
-            dryRun(pod, result.warnings, result.warnings);
+            dryRun(pod, quota, result.warnings, result.warnings);
         }
         return result;
     }
@@ -91,8 +92,9 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
         return main;
     }
 
-    /** Adds the fields that Kubernetes finds invalid to one list, and any other refusal to the second. */
-    private void dryRun(HasMetadata object, List<String> invalid, List<String> refused) throws IOException {
+    /** Adds the fields that Kubernetes finds invalid to one list, and any other refusal that would last to the second. */
+    private void dryRun(HasMetadata object, UpdateQuota quota, List<String> invalid, List<String> refused)
+            throws IOException {
         ObjectNode tree = ManifestObject.JSON.valueToTree(object);
         // With these labels the fence would ask for a leader's epoch.
         tree.withObject("/metadata/labels").remove(List.of(Marks.MANAGED_BY, Marks.TENANT));
@@ -109,7 +111,7 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
                 .toList();
         if (response.status() == 422 && !fields.isEmpty()) {
             invalid.addAll(fields);
-        } else {
+        } else if (!quota.hasRoomFor(object, status.path("message").asText())) {
             refused.add("its " + object.getKind() + " could not be created now: " + status.path("message").asText());
         }
     }
