@@ -66,7 +66,7 @@ reasons:
     NoReplicas: ["it is scaled to 0"]
     NoSuccessor: ["`FailoverBlocked`: the holder runs on a silent node, and could not run elsewhere, or a lost ordinal waits for a lower one; the message says why. Also an event", "repair that node's kubelet, or make room on another node"]
     NotConfigured: ["the controller has [no complete config file](../controller/configuration.md#what-is-removed), and leaves the workload as it is", "give it the file"]
-    NotReady: ["it runs, and is not ready", "if that lasts, check its log and its readiness probe"]
+    NotReady: ["it runs, and is not ready", "if that lasts, check its log and its readiness probe, or the node that the message names"]
     Orphaning: ["it is deleted with `--cascade=orphan`, and its pods keep running"]
     OtherNode: ["`NodeRedundant` is true: a standby waits on another node than the holder"]
     Paused: ["a change or a failover waits, because the workload is paused. Also an event", "`highlander unpause`"]

@@ -12,6 +12,8 @@ import dev.highlander.workloads.history.Tenure;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +43,16 @@ class ProcessExitsTest {
     boolean inFile;
 
     ProcessExitsTest() throws InterruptedException {}
+
+    @Test
+    void theStatusNamesANodeThatDoesNotRespond() {
+        Pod pod = start("");
+        cluster.client.resource(pod).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
+                """
+                        {"status": {"conditions": [{"type": "ContainersReady", "status": "True"}, {"type": "Ready", "status": "False"}]}}""");
+
+        cluster.until("it says so", () -> cluster.status("p").lastError().contains("does not respond"));
+    }
 
     @Test
     void aCompletionOutlivesThePodAndTheLeaderButNotTheSpec() {

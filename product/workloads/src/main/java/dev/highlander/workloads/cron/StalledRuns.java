@@ -4,6 +4,7 @@ import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.schema.Spans;
+import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -78,17 +79,7 @@ final class StalledRuns {
             return false;
         }
         Instant endOfGrace = Timestamps.parse(pod.getMetadata().getDeletionTimestamp()).orElse(now);
-        if (now.isAfter(endOfGrace.plus(STOP_CONFIRMATION))) {
-            return true;
-        }
-        // Without readiness gates a kubelet writes both conditions alike. The node controller resets only Ready.
-        return pod.getSpec().getReadinessGates().isEmpty() && hasCondition(pod, "ContainersReady", "True")
-                && hasCondition(pod, "Ready", "False");
-    }
-
-    private static boolean hasCondition(Pod pod, String type, String status) {
-        return pod.getStatus() != null && pod.getStatus().getConditions().stream()
-                .anyMatch(condition -> type.equals(condition.getType()) && status.equals(condition.getStatus()));
+        return now.isAfter(endOfGrace.plus(STOP_CONFIRMATION)) || Interruptions.isOnSilentNode(pod);
     }
 
     private static String describe(CronState state, Pod pod) {

@@ -151,7 +151,7 @@ public final class ControllerContext implements AutoCloseable {
                 predecessors, records, tracker, guards, statuses, clock);
         reports = new WorkloadReports(snapshots, statuses, watchedLeases, access != Access.CLUSTER);
         injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,
-                changed);
+                cache.deletions(), changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
         outages = new OutageEstimates(
                 key -> new OutageReader(client, clock.instant()).estimate(guardTarget(key), asController()), time);

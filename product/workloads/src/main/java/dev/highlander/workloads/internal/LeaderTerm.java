@@ -263,7 +263,7 @@ public final class LeaderTerm implements AutoCloseable {
         }
         EventSubject subject = new EventSubject(key, Optional.empty(),
                 context.injected.get(key).flatMap(InjectedWorkload::object));
-        parts.attempts().report(subject, context.podsOf(key).stream().map(context.cache.warnings()::explain).toList(),
+        parts.attempts().report(subject, context.podsOf(key).stream().map(context.cache::explain).toList(),
                 List.of());
         parts.failovers().follow(key, new FailoverController.Handoff(subject, GuardStatus.NONE, _ -> true));
         return parts.rollouts().reconcile(key, parts.failovers().refresh(key));

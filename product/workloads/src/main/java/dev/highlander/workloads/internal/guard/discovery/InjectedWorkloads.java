@@ -10,6 +10,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pipeline.cache.PodDeletions;
 import dev.highlander.workloads.internal.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.internal.pipeline.desired.Overrides;
 import dev.highlander.workloads.render.MarkedObject;
@@ -58,7 +59,7 @@ public final class InjectedWorkloads implements AutoCloseable {
     public InjectedWorkloads(Informers informers, KubernetesClient client, WorkloadSettings settings,
             DesiredStates desired,
             Overrides overrides,
-            HolderHistory holders, Consumer<WorkloadKey> listener) {
+            HolderHistory holders, PodDeletions deletions, Consumer<WorkloadKey> listener) {
         this.informers = informers;
         this.client = client;
         this.settings = settings;
@@ -68,6 +69,7 @@ public final class InjectedWorkloads implements AutoCloseable {
         this.listener = listener;
         this.pods = watch(Pod.class);
         pods.feed(List::of, this::followLease);
+        pods.feed(List::of, deletions::observe);
         this.objects = List.of(watchLabelled(Deployment.class), watchLabelled(StatefulSet.class),
                 watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
         this.barriers = informers.watch(client, Deployment.class).withLabel(InjectedMarks.BARRIER)

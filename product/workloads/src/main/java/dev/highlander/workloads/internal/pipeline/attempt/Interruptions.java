@@ -9,7 +9,9 @@ import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -25,6 +27,8 @@ public final class Interruptions {
     /** These conditions only announce a deletion, and are also set on pods that have ended. */
     private static final Set<String> BEFORE_DELETION = Set.of("EvictionByEvictionAPI", "DeletionByTaintManager",
             "DeletionByPodGC", "PreemptionByScheduler");
+    /** An annotation that exists only in memory. */
+    private static final String FIRST_DELETED = "highlander.plexobject.io/first-deleted";
     /** Kubernetes' times have whole seconds. */
     private static final Duration ROUNDING = Duration.ofSeconds(1);
 
@@ -48,6 +52,32 @@ public final class Interruptions {
     /** Whether a pod is being evicted, preempted or shut down with its node. */
     public static boolean isDisrupted(Pod pod) {
         return pod.getStatus() != null && (byNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
+    }
+
+    /** Whether a pod was ready until its node stopped responding. */
+    public static boolean isOnSilentNode(Pod pod) {
+        // Without readiness gates a kubelet writes both conditions alike. The node controller resets only Ready.
+        return pod.getStatus() != null && condition(pod, "ContainersReady").isPresent()
+                && pod.getSpec().getReadinessGates().isEmpty() && pod.getStatus().getConditions().stream()
+                        .anyMatch(condition -> "Ready".equals(condition.getType())
+                                && "False".equals(condition.getStatus()));
+    }
+
+    /** When a pod was deleted. Its deletion timestamp is the end of the grace period. */
+    public static Optional<Instant> deletedAt(Pod pod) {
+        ObjectMeta metadata = pod.getMetadata();
+        if (!pod.isMarkedForDeletion()) {
+            return Optional.empty();
+        }
+        Instant shown = Timestamps.orEpoch(metadata.getDeletionTimestamp())
+                .minusSeconds(requireNonNullElse(metadata.getDeletionGracePeriodSeconds(), 0L));
+        return Optional.of(Timestamps.parse(new MarkedObject(pod).annotation(FIRST_DELETED)).orElse(shown));
+    }
+
+    /** A copy of a pod whose exit is judged by this time of deletion. Its deletion timestamp stays, because others wait for that. */
+    public static Pod withDeletedAt(Pod pod, Instant time) {
+        return new PodBuilder(pod).editMetadata().addToAnnotations(FIRST_DELETED, time.toString()).endMetadata()
+                .build();
     }
 
     /** Replaces the outcome that the exit of a pod's current attempt suggests, if something else has caused that exit. */
@@ -85,13 +115,6 @@ public final class Interruptions {
                 : condition(pod, "DisruptionTarget")
                         .filter(why -> !BEFORE_DELETION.contains(String.valueOf(why.getReason())))
                         .map(why -> Attempts.detail(why.getReason()) + Attempts.detail(why.getMessage()));
-    }
-
-    /** The deletion timestamp is the end of the grace period. */
-    private static Optional<Instant> deletedAt(Pod pod) {
-        return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(Timestamps::orEpoch)
-                .map(time -> time
-                        .minusSeconds(requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L)));
     }
 
     /**

@@ -61,6 +61,7 @@ public final class InformerCache {
     private final Informer<WorkloadRecord> records;
     private final WarningEvents warnings;
     private final PodExits exits;
+    private final PodDeletions deletions = new PodDeletions();
     private final CompletableFuture<Void> objectsKnown;
 
     /**
@@ -76,7 +77,9 @@ public final class InformerCache {
         resourceWrites = new PendingWrites(this, memory);
         CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
         exits = new PodExits(settings.identity().tenant(), pod -> jobsKnown.isDone() && !hasJob(pod));
-        pods = follow(informers.watch(client, Pod.class).handler(exits).handler(history), changed);
+        pods = follow(
+                informers.watch(client, Pod.class).handler(deletions.before(exits)).handler(deletions.before(history)),
+                changed);
         jobs = follow(informers.watch(client, Job.class)
                 .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
         records = follow(informers.watch(client, WorkloadRecord.class)
@@ -133,11 +136,11 @@ public final class InformerCache {
     /** The pod with the first pod name of a process, whichever tenant's it is. */
     public Optional<Pod> pod(WorkloadKey process) {
         return Optional.ofNullable(pods.get(process.namespace() + "/" + Renderer.podName(process.name())))
-                .map(warnings::explain);
+                .map(this::explain);
     }
 
     public List<Pod> podsOf(WorkloadKey workload) {
-        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(warnings::explain)
+        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(this::explain)
                 .toList();
     }
 
@@ -170,13 +173,22 @@ public final class InformerCache {
         return exits;
     }
 
+    public PodDeletions deletions() {
+        return deletions;
+    }
+
+    /** A pod with what its events and its earlier versions tell about its exit. */
+    public Pod explain(Pod pod) {
+        return warnings.explain(deletions.observe(pod));
+    }
+
     public WarningEvents warnings() {
         return warnings;
     }
 
     /** The fingerprint of a process's latest pod, if that completed; the pod may be gone. */
     public Optional<String> completedFingerprint(WorkloadKey process) {
-        return exits.completed(process).map(warnings::explain).map(PodFacts::new).filter(PodFacts::completed)
+        return exits.completed(process).map(this::explain).map(PodFacts::new).filter(PodFacts::completed)
                 .map(pod -> pod.annotation(Marks.FINGERPRINT));
     }
 
@@ -187,9 +199,9 @@ public final class InformerCache {
     }
 
     private Job addAttempts(Job job, IndexedPods present) {
-        return JobAttempts.with(job, Stream.concat(exits.attempts(job, warnings::explain),
+        return JobAttempts.with(job, Stream.concat(exits.attempts(job, this::explain),
                 present.ownedBy(job)
-                        .flatMap(pod -> Attempts.of(warnings.explain(pod), Optional.of(job)).stream())));
+                        .flatMap(pod -> Attempts.of(explain(pod), Optional.of(job)).stream())));
     }
 
     /** The cached instance of a Job that was read from the API server, if it is of the same version. That saves its memory. */

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.pipeline.cache;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.internal.pipeline.attempt.PodEvents;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -64,6 +65,9 @@ public final class WarningEvents {
     /** What went wrong last in a pod, or why it is not ready, or an empty text. */
     public String lastError(Pod pod) {
         PodFacts facts = new PodFacts(explain(pod));
+        if (facts.running() && !facts.ending() && Interruptions.isOnSilentNode(pod)) {
+            return "its node " + pod.getSpec().getNodeName() + " does not respond, so it may still be running";
+        }
         String error = facts.lastError();
         return error.isEmpty() && facts.running() && !facts.ready() && !facts.ending()
                 ? eventsOf(pod).probeFailure().orElse("")
@@ -71,7 +75,7 @@ public final class WarningEvents {
     }
 
     /** See {@link PodEvents#explained}. */
-    public Pod explain(Pod pod) {
+    Pod explain(Pod pod) {
         return eventsOf(pod).explained();
     }
 

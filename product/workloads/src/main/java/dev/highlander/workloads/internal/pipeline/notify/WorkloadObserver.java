@@ -85,7 +85,7 @@ public final class WorkloadObserver {
         RunHistory history = store.records().history(key);
         Optional<InjectedWorkload> foreign = injected.get(key);
         List<Pod> pods = foreign.map(InjectedWorkload::pods).orElseGet(() -> store.cache().podsOf(key)).stream()
-                .map(store.cache().warnings()::explain).toList();
+                .map(store.cache()::explain).toList();
         Function<Attempt, String> logs = attempt -> mayReadLog.getAsBoolean() ? readLog(pods, attempt) : "";
         boolean cron = key.kind() == WorkloadKind.CRON_JOB;
         List<RecordedRun> changed = List.of();

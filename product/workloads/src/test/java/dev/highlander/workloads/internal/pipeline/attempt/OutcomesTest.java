@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.cache.PodDeletions;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -67,6 +68,28 @@ class OutcomesTest {
                 .withDeletionGracePeriodSeconds(0L).endMetadata().build();
 
         assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # owner, restart policy, exit code, exited, result; deleted at second 20, and removed at 26
+            ReplicaSet, Always, 0,   21, Interrupted
+            ReplicaSet, Always, 143, 21, Interrupted
+            ReplicaSet, Always, 3,   15, Failed
+            Job,        Never,  0,   21, Interrupted
+            Job,        Never,  0,   15, Succeeded
+            """)
+    void anExitIsJudgedByTheEarliestDeletionSeen(String owner, String policy, int code, int exited, RunResult result) {
+        PodBuilder pod = exited("a", 10, code, exited).editSpec().withRestartPolicy(policy).endSpec().editMetadata()
+                .addNewOwnerReference().withKind(owner).endOwnerReference().endMetadata();
+        PodDeletions deletions = new PodDeletions();
+        deletions.observe(pod.editMetadata().withDeletionTimestamp(at(50)).withDeletionGracePeriodSeconds(30L)
+                .endMetadata().build());
+
+        Pod last = deletions.observe(pod.editMetadata().withDeletionTimestamp(at(26)).withDeletionGracePeriodSeconds(0L)
+                .endMetadata().build());
+
+        assertThat(Attempts.current(last)).map(Attempt::result).contains(result);
     }
 
     @Test
