@@ -8,7 +8,7 @@ tests:
       - {series: 'k8_highlander_is_leader{job="h",tenant="default",instance="b"}', values: '0x20 0x10 1x30'}
       - {series: 'k8_highlander_workload_healthy{job="h",tenant="default",instance="a",type="process",name="p",namespace="n"}', values: '0x60'}
       - {series: 'k8_highlander_workload_healthy{job="h",tenant="default",instance="b",type="process",name="p",namespace="n"}', values: '1x60'}
-      - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="p",namespace="n",error_type="restart-limit"}', values: '_x8 1x60'}
+      - {series: 'k8_highlander_workload_unhealthy{job="h",tenant="default",instance="a",type="process",name="g",namespace="n",reason="RestartLimitReached"}', values: '_x8 1x60'}
       - {series: 'k8_highlander_workload_unhealthy{job="h",tenant="default",instance="a",type="process",name="p",namespace="n",reason="FailedMount"}', values: '1x60'}
       - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="process",name="q",namespace="n",error_type="process-failed"}', values: '0+1x10 10x50'}
       - {series: 'k8_highlander_workload_errors_total{job="h",tenant="default",instance="a",type="cronjob",name="c",namespace="n",error_type="missed-schedule"}', values: '_x8 1x60'}
@@ -17,23 +17,23 @@ tests:
       - {eval_time: 5m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 12m30s
         alertname: HighlanderNoLeader
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "No controller leads tenant default", description: 'For a minute no controller has led. Running pods continue, but nothing is started, replaced or moved. See "nobody leads" in docs/operations.md.'}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "No controller leads tenant default", description: 'For a minute no controller that Prometheus reaches has led. Running pods continue, but nothing is started, replaced or moved. See "nobody leads" in docs/operations.md.'}}]
       - {eval_time: 20m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 10m
         alertname: HighlanderWorkloadUnhealthy
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, namespace: n}, exp_annotations: {summary: "process n/p is unhealthy", description: "The reason is FailedMount. `kubectl describe` of its custom resource, or the console, says why."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, type: process, name: p, namespace: n}, exp_annotations: {summary: "process n/p is unhealthy", description: "The reason is FailedMount. `highlander describe n/p` says why."}}]
       - {eval_time: 25m, alertname: HighlanderWorkloadUnhealthy, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadGivenUp
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: p, namespace: n, error_type: restart-limit}, exp_annotations: {summary: "process n/p is no longer restarted (restart-limit)", description: "It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, type: process, name: g, namespace: n, error_type: restart-limit}, exp_annotations: {summary: "process n/g is no longer restarted (restart-limit)", description: "`highlander describe n/g` says why. Change it, or delete its pod to have it tried again."}}]
       - {eval_time: 20m, alertname: HighlanderWorkloadGivenUp, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderWorkloadCrashing
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: process, name: q, namespace: n, error_type: process-failed}, exp_annotations: {summary: "process n/q keeps failing", description: "`highlander logs n/q --previous` shows its exit code and last lines."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, type: process, name: q, namespace: n, error_type: process-failed}, exp_annotations: {summary: "process n/q keeps failing", description: "`highlander describe n/q` shows why it ended, and `highlander logs n/q --previous` its last lines."}}]
       - {eval_time: 25m, alertname: HighlanderWorkloadCrashing, exp_alerts: []}
       - eval_time: 6m
         alertname: HighlanderCronRunLost
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: cronjob, name: c, namespace: n, error_type: missed-schedule}, exp_annotations: {summary: "Cron job n/c has lost a run (missed-schedule)", description: "Its events say which time was missed, or why the run failed."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, type: cronjob, name: c, namespace: n, error_type: missed-schedule}, exp_annotations: {summary: "Cron job n/c has lost a run (missed-schedule)", description: "`highlander describe n/c` says which time was missed, or why the run failed."}}]
       - {eval_time: 20m, alertname: HighlanderCronRunLost, exp_alerts: []}
   # The disk of b fails for ten minutes, while c is only briefly behind.
   - interval: 30s
@@ -63,7 +63,7 @@ tests:
       - {eval_time: 3m30s, alertname: HighlanderGuardVacant, exp_alerts: []}
       - eval_time: 4m
         alertname: HighlanderGuardVacant
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: service, name: down, namespace: n}, exp_annotations: {summary: "service n/down runs nowhere", description: "No pod has held its lease for two minutes. `highlander describe` says why, and whether it is paused."}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: service, name: down, namespace: n}, exp_annotations: {summary: "service n/down runs nowhere", description: "No pod has held its lease for two minutes. `highlander describe n/down` says why, and whether it is paused."}}]
       - {eval_time: 9m, alertname: HighlanderGuardVacant, exp_alerts: []}
   # A drain puts "brief" at risk for ten minutes. Two controllers raise one alert.
   - interval: 1m
@@ -74,7 +74,7 @@ tests:
     alert_rule_test:
       - eval_time: 35m
         alertname: HighlanderGuardAtRisk
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t, type: service, name: db, namespace: n}, exp_annotations: {summary: "service n/db would not survive the loss of its node", description: "The console and `highlander describe` give the cause and the remedy."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t, type: service, name: db, namespace: n}, exp_annotations: {summary: "service n/db would not survive the loss of its node", description: "`highlander describe n/db` gives the cause and the remedy."}}]
   # One alert for each ShardConfig, and none for a short move.
   - interval: 1m
     input_series:
@@ -106,7 +106,7 @@ tests:
       - {eval_time: 30s, alertname: HighlanderFailoverBlockedByStorage, exp_alerts: []}
       - eval_time: 2m
         alertname: HighlanderFailoverBlockedByStorage
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: persistent, name: db, namespace: n, reason: UnfencedVolume}, exp_annotations: {summary: "persistent n/db cannot leave its node (UnfencedVolume)", description: "A volume blocks the failover. `highlander describe` names it, and says what you can do."}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: persistent, name: db, namespace: n, reason: UnfencedVolume}, exp_annotations: {summary: "persistent n/db cannot leave its node (UnfencedVolume)", description: "A volume blocks the failover. `highlander describe n/db` names it, and says what you can do."}}]
   # A tenant's pause raises one alert, and none for each of its workloads.
   - interval: 1m
     input_series:
@@ -122,6 +122,6 @@ tests:
         exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t}, exp_annotations: {summary: "Tenant t has been paused for four hours", description: "Nothing fails over or is rolled out. `highlander status` shows the reason; `highlander unpause --all` ends the pause."}}]
       - eval_time: 4h
         alertname: HighlanderWorkloadPaused
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: u, type: process, name: q, namespace: n}, exp_annotations: {summary: "process n/q has been paused for four hours", description: "It does not fail over and is not rolled out. `highlander status` shows the reason; `highlander unpause` ends the pause."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: u, type: process, name: q, namespace: n}, exp_annotations: {summary: "process n/q has been paused for four hours", description: "It does not fail over and is not rolled out. `highlander describe n/q` shows the reason; `highlander unpause n/q` ends the pause."}}]
       - {eval_time: 4h15m, alertname: HighlanderTenantPaused, exp_alerts: []}
       - {eval_time: 4h15m, alertname: HighlanderWorkloadPaused, exp_alerts: []}
