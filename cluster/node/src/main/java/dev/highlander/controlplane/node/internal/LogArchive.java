@@ -41,6 +41,7 @@ public final class LogArchive implements AutoCloseable {
     private final Path root;
     private final InstantSource clock;
     private final Supplier<Set<Path>> running;
+    private final RecentLogs recent;
     /** How much may be written before the next sweep is due. */
     private final AtomicLong room = new AtomicLong();
     private final Semaphore full = new Semaphore(0);
@@ -51,6 +52,7 @@ public final class LogArchive implements AutoCloseable {
         this.root = root.toAbsolutePath().normalize();
         this.clock = clock;
         this.running = running;
+        this.recent = new RecentLogs(running);
     }
 
     /** Until this is called, the archive takes no new log and deletes none. */
@@ -89,6 +91,11 @@ public final class LogArchive implements AutoCloseable {
     public static List<String> attempts(Path workload) throws IOException {
         return FileTree.names(workload).stream().filter(name -> ArchivedLog.parse(name).isPresent()).sorted()
                 .toList();
+    }
+
+    /** Those of the {@link #attempts} that have written since some time. */
+    public List<String> attemptsSince(Path workload, Instant since) throws IOException {
+        return recent.writtenSince(workload, since);
     }
 
     /** The time of the newest output that was deleted from a workload's folder; the epoch if there is none. */

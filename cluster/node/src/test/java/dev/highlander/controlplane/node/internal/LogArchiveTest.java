@@ -54,6 +54,31 @@ class LogArchiveTest {
     }
 
     @Test
+    void aSearchByTimeOpensNoOldFolderAndMissesNoLateOutput() throws Exception {
+        Path workload = root.resolve("default/cronjob/job");
+        Path old = write("job", 0, 1);
+        Path quiet = write("job", 2, 1);
+        Path ended = write("job", 3, 1);
+        Path longRun = write("job", 4, 6);
+        running.add(quiet);
+        RecentLogs recent = new RecentLogs(() -> running);
+        // A segment with a false time shows whether its folder is opened.
+        Files.setLastModifiedTime(LogFiles.path(old, 0), FileTime.from(day(9)));
+        Files.setLastModifiedTime(old, FileTime.from(day(0)));
+        assertThat(recent.writtenSince(workload, day(8))).map(workload::resolve).containsExactly(longRun);
+
+        Files.setLastModifiedTime(LogFiles.path(ended, 0), FileTime.from(day(9)));
+        Files.setLastModifiedTime(LogFiles.path(quiet, 0), FileTime.from(day(9)));
+        running.clear();
+        Path next = write("job", 9, 1);
+        assertThat(recent.writtenSince(workload, day(9))).map(workload::resolve).containsExactly(quiet, longRun, next);
+
+        Path lateFirstOutput = write("job", 1, 9);
+        assertThat(recent.writtenSince(workload, day(9))).map(workload::resolve).contains(lateFirstOutput);
+        assertThat(recent.writtenSince(workload, day(0))).hasSize(6);
+    }
+
+    @Test
     void theLargestWorkloadLosesItsOldestSegmentsAndTheCutIsMarked() throws Exception {
         Path small = write("small", 0, 2);
         Path large = write("large", 10, 9);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -62,18 +63,17 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
     }
 
     private String list(Path workload) throws IOException {
-        Instant since = time("since").orElse(Instant.MIN);
+        Instant since = time("since").orElse(null);
+        List<String> names = since == null ? LogArchive.attempts(workload) : archive.attemptsSince(workload, since);
         Instant until = time("until").orElse(Instant.MAX);
         long left = number("limit").orElse(Long.MAX_VALUE);
         StringBuilder lines = new StringBuilder(LogArchive.deletedUntil(workload) + "\n");
-        for (String name : LogArchive.attempts(workload).reversed()) {
+        for (String name : names.reversed()) {
             ArchivedLog log = ArchivedLog.parse(name).orElseThrow();
             if (left > 0 && !log.startedAt().isAfter(until) && matches("run", log.run()) && matches("pod", log.pod())
                     && matches("attempt", log.attemptId())) {
-                Path attempt = workload.resolve(name);
-                NavigableSet<Long> segments = LogFiles.numbers(attempt);
-                if (!segments.isEmpty()
-                        && !LogFiles.modified(LogFiles.path(attempt, segments.last())).isBefore(since)) {
+                NavigableSet<Long> segments = LogFiles.numbers(workload.resolve(name));
+                if (!segments.isEmpty()) {
                     lines.append(name + " " + segments.first() + " " + segments.last() + "\n");
                     left--;
                 }
