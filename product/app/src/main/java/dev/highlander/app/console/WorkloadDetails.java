@@ -263,8 +263,13 @@ public final class WorkloadDetails {
     private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {
         return Optional.of(exit).filter(saved -> !saved.id().isEmpty())
                 .map(saved -> new WorkloadDetail.Exit(saved.pod(), saved.exitCode(), Timestamps.parse(saved.time()),
-                        saved.log().lines().map(line -> line.substring(line.indexOf(' ') + 1)).toList(),
+                        withoutTimes(saved.log()),
                         saved.message()));
+    }
+
+    /** Only a line feed is followed by a time. Each frame of a progress bar then becomes a line. */
+    private static List<String> withoutTimes(String log) {
+        return log.replaceAll("(?dm)^[^ \n]* ", "").lines().toList();
     }
 
     /** Matches objects by name, because events outlive them. */
