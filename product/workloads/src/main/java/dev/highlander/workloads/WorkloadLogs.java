@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.client.dsl.Loggable;
 import io.fabric8.kubernetes.client.dsl.TailPrettyLoggable;
 import io.fabric8.kubernetes.client.dsl.TimeTailPrettyLoggable;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -148,21 +149,50 @@ public final class WorkloadLogs {
         run.ifPresent(name -> filter.put("run", name));
         until.ifPresent(time -> filter.put("until", time.toString()));
         LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
-        return Map.of("problems", found.problems(), "logs", found.entries().reversed().stream().limit(MAX_LISTED)
-                .map(entry -> Map.of("server", entry.server(), "id", entry.folder(), "run", entry.log().run(),
-                        "attempt", entry.log().attemptId(),
-                        "startedAt", entry.log().startedAt().toString(), "firstPage", entry.firstSegment() + 1,
-                        "lastPage", entry.lastSegment() + 1))
-                .toList());
+        return Map.of("problems", found.problems(), "logs",
+                found.entries().reversed().stream().limit(MAX_LISTED).map(WorkloadLogs::listed).toList());
+    }
+
+    /** The same for all logs that were written to since some time. For a host program, {@code now} is the time before they were listed. */
+    public Map<String, Object> listArchivedSince(WorkloadKey key, Optional<String> run, Instant since) {
+        if (!isHostProgram.test(key)) {
+            return Map.of("problems", List.of(), "logs", List.of());
+        }
+        Instant now = clock.instant();
+        Map<String, String> filter = new TreeMap<>(Map.of("since", since.toString()));
+        run.ifPresent(name -> filter.put("run", name));
+        LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
+        return Map.of("now", now.toString(), "problems", found.problems(), "logs",
+                found.entries().reversed().stream().map(WorkloadLogs::listed).toList());
+    }
+
+    private static Map<String, Object> listed(LogArchiveClient.Entry entry) {
+        ArchivedLog named = entry.log();
+        return Map.of("server", entry.server(), "id", entry.folder(), "run", named.run(), "pod", named.pod(), "attempt",
+                named.attemptId(), "startedAt", named.startedAt().toString(), "firstPage", entry.firstSegment() + 1,
+                "lastPage", entry.lastSegment() + 1);
     }
 
     /** Opens one of the logs of {@link #listArchived}, or one of its pages. */
     public Log openArchived(WorkloadKey key, String server, String id, Optional<Integer> page) {
-        ArchivedLog named = ArchivedLog.parse(id)
-                .orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key));
         Map<String, String> options = page.isEmpty() ? Map.of() : Map.of("segment", Integer.toString(page.get() - 1));
-        return new Log(named.pod(), 1, new ArchivedOutput(new LogArchiveClient(client, key),
+        return new Log(podOfArchived(key, id), 1, new ArchivedOutput(new LogArchiveClient(client, key),
                 List.of(new LogArchiveClient.Entry(server, id, 0, 0)), options, false));
+    }
+
+    /** Opens one of them from some time on, with each line's time. It is for clients that poll, so a failure is thrown instead of marked in the text. */
+    public Log openArchivedSince(WorkloadKey key, String server, String id, Instant since) {
+        try {
+            return new Log(podOfArchived(key, id), 1, new LogArchiveClient(client, key).read(server, id,
+                    Map.of("since", since.toString(), "timestamps", "true")));
+        } catch (IOException e) {
+            throw new OrderRefusedException(LogArchiveClient.unreachable(server, String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static String podOfArchived(WorkloadKey key, String id) {
+        return ArchivedLog.parse(id)
+                .orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key)).pod();
     }
 
     /** Null unless the part is of a host program, whose servers archive its output. */

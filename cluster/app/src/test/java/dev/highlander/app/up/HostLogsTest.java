@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.Main;
 import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,9 +44,11 @@ class HostLogsTest {
                           cronJobs:
                             - {name: count, schedule: '@yearly', suspend: true, successfulJobsHistoryLimit: 0, parameters: {LAST: '3'}, command: [sh, -c, 'seq $LAST']}
                             - {name: retried, schedule: '@yearly', suspend: true, backoffLimit: 1, retryDelay: 1s, command: [sh, -c, 'echo tried; false']}
+                            - {name: sync, schedule: '@yearly', suspend: true, backoffLimit: 0, command: [sh, -c, 'printf "copying\\rNo files\\n"; false']}
+                            - {name: say, schedule: '@yearly', suspend: true, parameters: {WORD: a}, command: [sh, -c, 'echo $WORD']}
                         """
                         .formatted(folder));
-        await().atMost(ChildUp.TIMEOUT).until(() -> Stream.of("count", "retried")
+        await().atMost(ChildUp.TIMEOUT).until(() -> Stream.of("count", "retried", "sync", "say")
                 .allMatch(job -> world.kubectl().batch().v1().cronjobs().withName(job).get() != null));
         awaitOutput("1\n", "logs", "worker");
     }
@@ -84,6 +89,30 @@ class HostLogsTest {
 
         assertThat(world.cli("logs", "retried", "--since", "1h").out())
                 .matches("(highlander: run " + run + " .*\ntried\n){2}");
+    }
+
+    @Test
+    void followingPrintsEachShortRunOnceAndEndsWithItsReader() throws InterruptedException {
+        run("say");
+        StringWriter seen = new StringWriter();
+        PrintWriter out = new PrintWriter(seen);
+        Thread follower = Thread.ofVirtual().start(() -> Main.commandLine().setOut(out).execute("logs", "-f", "say",
+                "--port", Integer.toString(world.console().getPort())));
+        await().until(() -> seen.toString().equals("a\n"));
+        run("say", "--set", "WORD=b");
+        run("say", "--set", "WORD=c");
+        await().untilAsserted(() -> assertThat(seen).hasToString("a\nb\nc\n"));
+
+        out.close();
+        run("say");
+        assertThat(follower.join(ChildUp.TIMEOUT)).isTrue();
+    }
+
+    @Test
+    void theLastExitKeepsTheWordAfterACarriageReturn() {
+        run("sync");
+        await().untilAsserted(
+                () -> assertThat(world.cli("describe", "sync").out()).contains("| copying\n", "| No files\n"));
     }
 
     @Test

@@ -95,6 +95,16 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public Map<String, Object> archivedLogsSince(Name workload, Optional<String> run, Instant since) {
+        return workloads.logs().listArchivedSince(key(workload), run, since);
+    }
+
+    @Override
+    public Log archivedLogSince(Name workload, String server, String id, Instant since) {
+        return refusing(() -> view(workloads.logs().openArchivedSince(key(workload), server, id, since)));
+    }
+
+    @Override
     public Log runLog(Name workload, String run, Optional<Integer> attempt, LogPart part) {
         return refusing(() -> view(workloads.logs().open(cronJob(workload), run, attempt, part(part))));
     }

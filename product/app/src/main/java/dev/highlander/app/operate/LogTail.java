@@ -30,6 +30,7 @@ final class LogTail {
 
     private final PrintWriter out;
     private final boolean timestamps;
+    private Instant start = Instant.MIN;
     private Instant second = Instant.EPOCH;
     /** The lines of that second that were printed, and how often. */
     private final Map<String, Integer> printed = new HashMap<>();
@@ -45,6 +46,22 @@ final class LogTail {
         readLines(log, line -> out.print(withColours(line)));
     }
 
+    /** Leaves out all lines before this time. Call it before the first reading. */
+    void startAt(Instant time) {
+        start = time;
+        second = time.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** Leaves out all lines up to the end of this log. */
+    void skip(InputStream log) throws IOException {
+        readLines(log, line -> Timestamps.parse(line.split(" ", 2)[0]).ifPresent(time -> startAt(time.plusNanos(1))));
+    }
+
+    /** Whether a line with this timestamp is among those of the last second that were printed. */
+    boolean hasPrinted(String stamp) {
+        return printed.keySet().stream().anyMatch(line -> line.startsWith(stamp));
+    }
+
     /** From when on the log is to be read; empty before the first line. */
     Optional<String> from() {
         return Optional.of(second).filter(Instant.EPOCH::isBefore).map(Instant::toString);
@@ -52,6 +69,11 @@ final class LogTail {
 
     /** Prints the lines that no earlier reading has had. */
     void printNew(InputStream log) throws IOException {
+        printNew(log, Instant.MAX);
+    }
+
+    /** The same, for the lines before some time. */
+    void printNew(InputStream log, Instant end) throws IOException {
         Instant from = second;
         Map<String, Integer> repeats = new HashMap<>(printed);
         readLines(log, text -> {
@@ -60,6 +82,9 @@ final class LogTail {
             Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
             Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
             String stamp = line.substring(0, space + 1);
+            if (exact.isPresent() && (exact.get().isBefore(start) || !exact.get().isBefore(end))) {
+                return;
+            }
             if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
                 return;
             }

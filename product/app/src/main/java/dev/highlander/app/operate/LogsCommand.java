@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -76,6 +77,8 @@ public final class LogsCommand extends ConsoleCommand {
     @Option(names = "--timestamps", description = "Begin each line with its time.")
     boolean timestamps;
 
+    private String printedSource = "";
+
     @Override
     Optional<WorkloadSelection> selection() {
         return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
@@ -114,31 +117,32 @@ public final class LogsCommand extends ConsoleCommand {
 
     private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
         ConsoleClient.Response response = console.text("api/logs/" + name, query);
-        printLogSource(response);
+        printLogSource(response.headers());
         LogTail.printAll(response.body(), rawOut());
     }
 
     /** Polls the log from its last position. That needs no lasting connection, and continues with the next pod. */
     private void follow(ConsoleClient console, Map<String, String> first, Map<String, String> query)
             throws IOException, InterruptedException {
-        LogTail tail = new LogTail(rawOut(), timestamps);
-        String from = "";
+        Supplier<LogTail> newTail = () -> new LogTail(rawOut(), timestamps);
+        PodFollower pods = new PodFollower(console, name, first, query, newTail.get(), this::printLogSource);
+        ArchiveFollower archive = new ArchiveFollower(console, name, query, newTail, err());
+        boolean usesArchive = attempt == null && (container == null || container.equals("main"));
+        boolean begun = false;
         boolean waiting = false;
-        while (true) {
-            Map<String, String> next = new LinkedHashMap<>(tail.from().isPresent() ? query : first);
-            tail.from().ifPresent(time -> next.put("sinceTime", time));
-            next.put("timestamps", "true");
+        // System.out hides its errors from the writer around it.
+        while (!rawOut().checkError() && !System.out.checkError()) {
             try {
-                ConsoleClient.Response response = console.text("api/logs/" + name, next);
-                String writer = source(response.headers());
-                if (!writer.equals(from)) {
-                    printLogSource(response);
-                    from = writer;
+                Instant archivedFrom = usesArchive ? archive.poll() : null;
+                usesArchive = archivedFrom != null;
+                // The pod has the lines before the first poll, and all that no archive has.
+                if (!begun || !usesArchive || !archive.hasFoundLog()) {
+                    pods.poll(archivedFrom == null ? Instant.MAX : archivedFrom);
                 }
-                tail.printNew(response.body());
+                begun = true;
                 waiting = false;
             } catch (IOException | UserError | ConsoleClient.RefusedException e) {
-                if (!isTransient(e, !from.isEmpty())) {
+                if (!isTransient(e, begun)) {
                     throw e;
                 }
                 if (!waiting) {
@@ -158,10 +162,14 @@ public final class LogsCommand extends ConsoleCommand {
                 : begun;
     }
 
-    private void printLogSource(ConsoleClient.Response response) {
-        String pods = response.headers().firstValue("X-Highlander-Pods").orElse("1");
+    private void printLogSource(HttpHeaders headers) {
+        if (source(headers).equals(printedSource)) {
+            return;
+        }
+        printedSource = source(headers);
+        String pods = headers.firstValue("X-Highlander-Pods").orElse("1");
         if (pod == null && !pods.equals("1") && !pods.equals("0")) {
-            err().println("highlander: log of " + source(response.headers()) + "; choose another of the " + pods
+            err().println("highlander: log of " + printedSource + "; choose another of the " + pods
                     + " pods with --pod");
             err().flush();
         }

@@ -19,14 +19,14 @@ public final class Watch {
     }
 
     /**
-     * Polls every second until the thread is interrupted. A failure of the first poll is thrown.
+     * Polls every second until the thread is interrupted, or standard output is closed. A failure of the first poll is thrown.
      *
      * @param err receives one message when the controller stops responding
      */
     public static void everySecond(PrintWriter err, Look look) throws IOException, InterruptedException {
         look.look();
         boolean lost = false;
-        while (true) {
+        while (!System.out.checkError()) {
             Thread.sleep(PERIOD);
             try {
                 look.look();

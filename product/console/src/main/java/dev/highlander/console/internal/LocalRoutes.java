@@ -52,6 +52,9 @@ public final class LocalRoutes {
         if (routes.isDetail(path)) {
             return BufferedResponse.success(routes.readDetail(path, query));
         }
+        if (WorkloadRoutes.isArchive(path)) {
+            return routes.archive(path, query);
+        }
         if (WorkloadRoutes.isOutage(path)) {
             return routes.outage(path, query);
         }

@@ -131,8 +131,15 @@ public final class WorkloadRoutes {
     }
 
     public BufferedResponse archive(String path, QueryParameters query) {
-        return show(ARCHIVE, path, query, workload -> BufferedResponse
-                .success(control.archivedLogs(workload.fullName(), query.text("run"), query.time("until"))));
+        return show(ARCHIVE, path, query, workload -> {
+            Optional<Instant> since = query.time("since");
+            if (since.isPresent() && query.time("until").isPresent()) {
+                throw new InvalidRequest(400, "choose logs either by since or by until");
+            }
+            return BufferedResponse.success(since.isPresent()
+                    ? control.archivedLogsSince(workload.fullName(), query.text("run"), since.get())
+                    : control.archivedLogs(workload.fullName(), query.text("run"), query.time("until")));
+        });
     }
 
     public BufferedResponse runs(String path, QueryParameters query) {
@@ -307,7 +314,10 @@ public final class WorkloadRoutes {
         if (query.has("id")) {
             String server = query.text("server")
                     .orElseThrow(() -> new InvalidRequest(400, "server: expected the name of the log's server"));
-            return control.archivedLog(workload, server, query.raw("id"), query.number("page"));
+            Optional<Instant> since = query.time("since");
+            return since.isPresent()
+                    ? control.archivedLogSince(workload, server, query.raw("id"), since.get())
+                    : control.archivedLog(workload, server, query.raw("id"), query.number("page"));
         }
         WorkloadControl.LogPart part = query.logPart();
         Optional<String> run = query.text("run");

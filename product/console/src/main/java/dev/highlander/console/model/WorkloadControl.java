@@ -178,6 +178,20 @@ public interface WorkloadControl {
         throw new RefusedException("this controller archives no logs");
     }
 
+    /** All {@link #archivedLogs} that were written to since some time. For a host program, {@code now} is the time before they were listed. */
+    default Map<String, Object> archivedLogsSince(Name workload, Optional<String> run, Instant since) {
+        return Map.of("logs", List.of(), "problems", List.of());
+    }
+
+    /**
+     * Opens one of the {@link #archivedLogs} from some time on, with each line's time.
+     *
+     * @throws RefusedException if the id is invalid, or its server does not respond
+     */
+    default Log archivedLogSince(Name workload, String server, String id, Instant since) {
+        throw new RefusedException("this controller archives no logs");
+    }
+
     /**
      * Selects a log and its lines.
      *
