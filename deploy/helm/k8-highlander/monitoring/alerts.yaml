@@ -13,7 +13,7 @@ groups:
         expr: >-
           max without (alertstate) (
           (ALERTS{alertname=~"Highlander.+", alertstate="firing"} and on (job, tenant) last_over_time(k8_highlander_is_leader[1h])
-          or ALERTS{alertname=~"Highlander.+", alertname!="HighlanderGuardOnWitnesses", severity="warning"}
+          or ALERTS{alertname=~"Highlander.+", alertname!~"Highlander(GuardOnWitnesses|RaftMemberSilent)", severity="warning"}
           and on (job, tenant) max_over_time(k8_highlander_is_leader[3m]) == 1)
           unless on (job, tenant) (k8_highlander_is_leader == 1 and last_over_time(k8_highlander_is_leader[1h] offset 30s) == 1)
           or ALERTS{alertname=~"Highlander.+"} and on (job, tenant) max_over_time(k8_highlander_is_leader[50s]) == 1

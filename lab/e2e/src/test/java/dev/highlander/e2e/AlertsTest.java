@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What Alertmanager sends about healthy and broken workloads through a drain, an upgrade and a killed leader. */
@@ -51,6 +53,7 @@ class AlertsTest {
     }
 
     @Test
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void onlyBrokenWorkloadsAlertOnceAndUntilTheirRepair() throws IOException {
         List<String> expected = Stream.concat(STATES.stream(), Stream.of(CRASHING, RUN_LOST)).toList();
         try (Monitoring monitoring = new Monitoring(release)) {
