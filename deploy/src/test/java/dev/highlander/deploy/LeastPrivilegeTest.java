@@ -253,7 +253,8 @@ class LeastPrivilegeTest {
 
     private static void awaitStatus(KubernetesClient admin) {
         for (WorkloadKind kind : WORKLOADS.keySet()) {
-            await().atMost(PATIENCE).until(() -> resources(admin, kind).withName("one").get().get("status") != null);
+            await().atMost(PATIENCE)
+                    .until(() -> resources(admin, kind).withName("one").get().get("status", "phase") != null);
         }
     }
 
