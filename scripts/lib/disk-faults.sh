@@ -25,6 +25,9 @@ break_disk() { echo test >"/sys/fs/ext4/$(basename "$(findmnt -no SOURCE "$disk"
 repair_disk() {
   power_off "$hardened"
   umount "$disk"
+  # The other machines' mount namespaces keep the broken file system open.
+  cp "$work/disk.img" "$work/copy.img"
+  mv "$work/copy.img" "$work/disk.img"
   e2fsck -fy "$work/disk.img" >/dev/null 2>&1 || [ $? = 1 ] || fail "cannot repair the disk"
   mount_disk
   boot_server "$hardened"

@@ -1,8 +1,12 @@
 package dev.highlander.controlplane.node;
 
+import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.reconcile.internal.StartProblem;
 import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -36,11 +40,14 @@ final class StartHealth {
     /** Why starts fail; empty if nothing says that they do. */
     String problem() {
         File disk = directory.toFile();
-        if (!disk.canWrite()) {
-            return directory + " is not writable";
-        }
         if (disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES) {
             return "the disk of " + directory + " is full";
+        }
+        try {
+            // After an error, ext4 refuses this although it is still mounted as writable.
+            FileChannel.open(directory.resolve("write-check"), StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+        } catch (IOException e) {
+            return MachineFaults.describe(e);
         }
         Failure failure = last;
         return clock.instant().isBefore(failure.forgottenAt()) ? failure.cause() : "";
