@@ -71,8 +71,11 @@ public final class RaftNode implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CLOSE_POLL = Duration.ofMillis(20);
     static {
+        // Loading ExitUtils replaces the default handler, which belongs to the application.
+        Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
         // Make Ratis throw instead of calling System.exit: only the embedding application may end the process.
         ExitUtils.disableSystemExit();
+        Thread.setDefaultUncaughtExceptionHandler(handler);
     }
 
     private final RaftConfig config;

@@ -22,7 +22,8 @@ final class StorageFolder {
         if (folder == null) {
             folder = memory().resolve("highlander-raft-" + config.id() + "-" + config.self().port());
         }
-        return make(folder);
+        // Ratis installs a snapshot only into a directory whose path is absolute and normalised.
+        return make(folder).toRealPath();
     }
 
     private static Path memory() {

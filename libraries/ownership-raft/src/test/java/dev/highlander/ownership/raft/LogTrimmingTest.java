@@ -34,7 +34,8 @@ class LogTrimmingTest {
     @Test
     @Tag("long")
     void anOverwrittenEntryKeepsTheLogSmallAndANodeThatWasAwayCatchesUp(@TempDir Path folder) throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+        Path relative = Path.of("").toRealPath().relativize(folder);
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(relative, time, 3)) {
             String away = group.follower().status().node();
             group.stop(away);
             RaftReplica leader = group.leader();
