@@ -239,18 +239,17 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
             } catch (SQLException e) {
                 // Requests may be repeated, so retry after a deadlock (40), and if the first connection or an idle one fails (08).
                 String state = String.valueOf(e.getSQLState());
-                if (closed || !((reconnects && state.startsWith("08")) || state.startsWith("40"))) {
+                if (e.getErrorCode() == LeaseRows.NO_SUCH_TABLE) {
+                    tableExists = false; // The retry creates it.
+                } else if (closed || !((reconnects && state.startsWith("08")) || state.startsWith("40"))) {
                     throw e;
                 }
                 return connections.use(connection -> apply(connection, requests));
             }
         } catch (SQLException e) {
             connected = false;
-            if (e.getErrorCode() == LeaseRows.NO_SUCH_TABLE) {
-                tableExists = false;
-            }
             throw new LeaseStoreException("MySQL lease store: " + e.getMessage() + (e.getErrorCode() == ACCESS_DENIED
-                    ? "; create the table with MySqlLeaseStore.tableDefinition(), and grant SELECT, INSERT and UPDATE on it"
+                    ? "; create the table with docs/reference/mysql-schema.sql of Highlander, and grant SELECT, INSERT and UPDATE on it"
                     : ""), e);
         }
     }

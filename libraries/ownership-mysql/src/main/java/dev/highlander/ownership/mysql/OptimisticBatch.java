@@ -38,9 +38,10 @@ final class OptimisticBatch {
         Set<LeaseName> open = new HashSet<>();
         requests.forEach(request -> open.add(request.lease()));
         for (int round = 0; round < ROUNDS; round++) {
+            long knownVersion = primary.knownVersion();
             LeaseRows.Snapshot snapshot = LeaseRows.read(connection,
                     Stream.concat(open.stream(), Stream.of(PrimaryRecord.NAME)).toList());
-            FailoverWait wait = primary.update(connection, snapshot);
+            FailoverWait wait = primary.update(connection, snapshot, knownVersion);
             List<LeaseRequest> allowed = wait.restrict(requests);
             LeaseTable table = new LeaseTable();
             allowed.stream().filter(request -> EphemeralLeases.acquires(request) && open.contains(request.lease()))

@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * never received it.
  *
  * <p>If a server has started without the row, the row is created with the server's start time, and is reserved for
- * {@code store-restart}. Thread-safe.
+ * {@code store-restart}. A process that has seen an earlier row knows that the table was dropped or emptied, and writes
+ * the present time instead. Thread-safe.
  */
 final class PrimaryRecord {
     static final LeaseName NAME = LeaseName.of("highlander:primary");
@@ -33,35 +34,68 @@ final class PrimaryRecord {
     private final AtomicReference<@Nullable Epoch> firstServer = new AtomicReference<>();
     private final AtomicBoolean restartLogged = new AtomicBoolean();
     private final boolean restartWait;
+    private volatile long knownVersion;
 
     PrimaryRecord(boolean restartWait) {
         this.restartWait = restartWait;
     }
 
-    /** The wait that applies to a snapshot. It brings the row up to date; if that loses a race, the winner has written the same. */
-    FailoverWait update(Connection connection, LeaseRows.Snapshot snapshot) throws SQLException {
+    /** The row's version as this process last saw it; 0 if it has seen none. */
+    long knownVersion() {
+        return knownVersion;
+    }
+
+    /**
+     * The wait that applies to a snapshot. It brings the row up to date; if that loses a race, the next call does.
+     *
+     * @param known the {@link #knownVersion} from before the snapshot was read
+     */
+    FailoverWait update(Connection connection, LeaseRows.Snapshot snapshot, long known) throws SQLException {
         LeaseRows.Row row = snapshot.rows().get(NAME);
         Epoch server = new Epoch(snapshot.serverId());
         Epoch first = Objects.requireNonNullElse(firstServer.compareAndExchange(null, server), server);
         Epoch previous = row == null ? first : row.entry().epoch();
         if (!previous.equals(server)) {
-            if (LeaseRows.compareAndSet(connection, snapshot,
-                    new LeaseTable.Entry(NAME, server, null, true, null, Duration.ZERO))) {
+            if (write(connection, snapshot, null, Duration.ZERO)) {
                 log.warn("store=mysql event=failover from={} to={} effect=\"no lease is granted for one TTL\"",
                         previous, server);
             }
             return new FailoverWait(Duration.ZERO);
         }
         String restart = FailoverWait.Cause.RESTART.reservedFor();
+        if (restartWait && known != 0 && (row == null || (row.version() != known && isBackdated(row, snapshot)))) {
+            if (write(connection, snapshot, restart, Duration.ZERO)) {
+                log.warn("store=mysql event=leases-lost reason=\"the lease table was dropped or emptied\""
+                        + " effect=\"no lease is granted for one TTL\"");
+            }
+            return new FailoverWait(FailoverWait.Cause.RESTART, Duration.ZERO);
+        }
         if (row == null) {
             Duration uptime = uptime(connection);
-            LeaseRows.compareAndSet(connection, snapshot,
-                    new LeaseTable.Entry(NAME, server, null, true, restart, uptime.negated()));
+            write(connection, snapshot, restart, uptime);
             restartLogged.set(false);
             return afterStart(uptime);
         }
+        knownVersion = row.version();
         Duration elapsed = row.entry().remaining().negated();
         return restart.equals(row.entry().successor()) ? afterStart(elapsed) : new FailoverWait(elapsed);
+    }
+
+    /** Whether a new process has dated the row to the server's start. A row's first version is the time of its creation. */
+    private static boolean isBackdated(LeaseRows.Row row, LeaseRows.Snapshot snapshot) {
+        return snapshot.nowMicros() + row.entry().remaining().toNanos() / 1000 < row.version();
+    }
+
+    private boolean write(Connection connection, LeaseRows.Snapshot snapshot, @Nullable String reservedFor,
+            Duration elapsed)
+            throws SQLException {
+        boolean written = LeaseRows.compareAndSet(connection, snapshot,
+                new LeaseTable.Entry(NAME, new Epoch(snapshot.serverId()), null, true, reservedFor, elapsed.negated()));
+        if (written) {
+            LeaseRows.Row before = snapshot.rows().get(NAME);
+            knownVersion = before == null ? snapshot.nowMicros() : before.version() + 1;
+        }
+        return written;
     }
 
     private FailoverWait afterStart(Duration elapsed) {

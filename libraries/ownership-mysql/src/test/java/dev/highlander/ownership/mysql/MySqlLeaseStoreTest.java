@@ -16,6 +16,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.FailoverWait;
+import dev.highlander.ownership.time.ManualTime;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.MariaDbServer;
 import java.nio.file.Path;
@@ -36,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 
 /** The contracts on a real MariaDB. Time passes by moving the rows' expiry back, except in the test of the server's clock. */
@@ -201,6 +204,55 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
             server.execute("update emptied.highlander_leases set until_micros = until_micros - 300000000");
 
             assertThat(waiting.acquire(lease, ANN, hours).toCompletableFuture().join())
+                    .isInstanceOf(LeaseAnswer.Granted.class);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"drop, false", "truncate, false", "truncate, true"})
+    void aLostTableIsWaitedOutFromWhenThatIsNoticed(String loss, boolean newProcessIsFirst) {
+        LeaseName lease = LeaseName.of("lost");
+        Duration ttl = FailoverWait.LONGEST;
+        String database = loss + "_" + newProcessIsFirst;
+        String passTtl = "update " + database + ".highlander_leases set until_micros = until_micros - "
+                + ttl.toNanos() / 1000;
+        server.execute("create database " + database);
+        String url = server.url().replace("shop", database);
+        // On a clock that stands, the stores send no heartbeats.
+        try (MySqlLeaseStore old = MySqlLeaseStore.open(url, true, new ManualTime());
+                MySqlLeaseStore started = MySqlLeaseStore.open(url, true, new ManualTime())) {
+            old.read(lease).toCompletableFuture().join();
+            server.execute(passTtl);
+            assertThat(old.acquire(lease, ANN, ttl).toCompletableFuture().join())
+                    .isInstanceOf(LeaseAnswer.Granted.class);
+            long lost = time.nanos();
+            server.execute(loss + " table " + database + ".highlander_leases");
+            if (newProcessIsFirst) {
+                started.read(lease).toCompletableFuture().join();
+                server.execute(passTtl);
+            }
+
+            for (MySqlLeaseStore each : List.of(old, started)) {
+                assertThat(each.acquire(lease, BOB, ttl).toCompletableFuture().join()).isInstanceOfSatisfying(
+                        LeaseAnswer.Held.class,
+                        held -> assertThat(held.lease().remaining())
+                                .isGreaterThanOrEqualTo(ttl.minus(time.since(lost))));
+            }
+            server.execute(passTtl);
+            assertThat(old.acquire(lease, BOB, ttl).toCompletableFuture().join())
+                    .isInstanceOf(LeaseAnswer.Granted.class);
+        }
+    }
+
+    @Test
+    void withoutTheRestartWaitADroppedTableCostsNoRequest() {
+        LeaseName lease = LeaseName.of("dropped");
+        server.execute("create database cleaned");
+        try (MySqlLeaseStore own = MySqlLeaseStore.open(server.url().replace("shop", "cleaned"), false, time)) {
+            own.acquire(lease, ANN, ttl()).toCompletableFuture().join();
+            server.execute("drop table cleaned.highlander_leases");
+
+            assertThat(own.acquire(lease, BOB, ttl()).toCompletableFuture().join())
                     .isInstanceOf(LeaseAnswer.Granted.class);
         }
     }

@@ -95,10 +95,10 @@ final class DataSourceBackend implements Backend {
         connections.close();
     }
 
-    /** Made at the first call, when the schema is known, and again for each new server. */
+    /** Made at the first call, when the schema is known, and again for each new server or schema. */
     private UncontendedCall calls(String check) {
         UncontendedCall known = calls;
-        if (known == null || !known.check().equals(check)) {
+        if (known == null || !known.isFor(database.schema(), check)) {
             known = new UncontendedCall(database, check);
             calls = known;
         }
@@ -135,6 +135,7 @@ final class DataSourceBackend implements Backend {
         } catch (LeaseStoreException e) {
             status.failed(String.valueOf(e.getMessage()));
         } catch (SQLException | RuntimeException e) {
+            schema.noteFailure(e);
             status.failed(String.valueOf(database.failure("poll leases", e).getMessage()));
         }
     }

@@ -119,7 +119,7 @@ final class LeaseDatabase extends Database {
                     + ", select, insert, update and delete on its tables leader_locks, leader_epochs and leader_sessions,"
                     + " and execute on its functions highlander_*";
             case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema()
-                    + " are incomplete: start the store once as a role that may create them";
+                    + " are incomplete: run " + Schema.SCRIPT + " of Highlander as a role that may create them";
             default -> SqlErrors.explain(found);
         };
     }

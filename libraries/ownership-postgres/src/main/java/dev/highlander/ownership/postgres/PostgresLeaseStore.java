@@ -72,7 +72,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         outage = new Outage(time);
         database = new LeaseDatabase(config);
         Schema schema = new Schema(database, time);
-        Timeline timeline = new Timeline(database, schema, time);
+        Timeline timeline = new Timeline(database, time);
         EphemeralLeases ephemeral = new EphemeralLeases(time);
         Observations observations = new Observations();
         DataSource source = config.dataSource();

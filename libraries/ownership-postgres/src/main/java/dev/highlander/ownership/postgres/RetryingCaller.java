@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends one worker's lease requests to the database. It retries after a deadlock or a serialization failure, and if the
- * connection broke while it was idle.
+ * Sends one worker's lease requests to the database. It retries after a deadlock or a serialization failure, if the
+ * connection broke while it was idle, and after it has recreated tables that were dropped.
  */
 final class RetryingCaller implements LeaseQueue.Caller {
     private static final int TRIES = 3;
@@ -51,7 +51,6 @@ final class RetryingCaller implements LeaseQueue.Caller {
     public List<LeaseAnswer> call(List<LeaseRequest> steps) {
         List<LeaseCall.Found> found;
         try {
-            schema.ensure();
             found = carryOut(steps, longest(database.config(), steps));
         } catch (SQLException e) {
             RuntimeException failure = database.failure("carry out " + steps.size() + " steps on leases", e);
@@ -92,6 +91,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
 
     private List<LeaseCall.Found> carryOut(List<LeaseRequest> steps, Duration longest) throws SQLException {
         for (int tried = 1;; tried++) {
+            schema.ensure();
             boolean reused = backend.connections().hasIdle();
             try {
                 List<LeaseCall.Found> found = backend.connections().use(connection -> send(connection, steps, longest));
@@ -99,12 +99,13 @@ final class RetryingCaller implements LeaseQueue.Caller {
                 return found;
             } catch (SQLException e) {
                 failed = true;
+                schema.noteFailure(e);
                 String state = String.valueOf(e.getSQLState());
                 boolean conflict = state.equals("40P01") || state.equals("40001");
                 // Steps may be carried out twice without harm, so a connection that died idle is no failure.
                 boolean diedIdle = reused && SqlErrors.isConnectionFailure(e)
                         && !(e.getCause() instanceof SocketTimeoutException);
-                if (!(conflict || diedIdle) || tried == TRIES) {
+                if (!(conflict || diedIdle || Schema.isMissing(e)) || tried == TRIES) {
                     throw e;
                 }
             }

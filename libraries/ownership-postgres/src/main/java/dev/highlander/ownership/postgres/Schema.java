@@ -10,8 +10,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,14 +27,18 @@ import org.slf4j.LoggerFactory;
  * <li>Otherwise it takes a database lock and checks again, because several processes may start at once.
  * <li>It runs the migrations. If the Go controller has already created its table, that table is kept as the baseline.
  * </ol>
+ *
+ * <p>Every migration must be idempotent: tables from {@link #SCRIPT} have no history, and a history may outlast its tables.
  */
 final class Schema {
     private static final Logger log = LoggerFactory.getLogger(Schema.class);
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
     private static final Duration LONGEST_MIGRATION = Duration.ofMinutes(2);
     static final String HISTORY = "highlander_schema_history";
+    static final String SCRIPT = "docs/reference/postgres-schema.sql";
     private static final Migrations MIGRATIONS = new Migrations(Schema.class, HISTORY, "V1__leader_locks.sql",
             "V2__lease_steps.sql", "V3__sessions.sql");
+    private static final List<String> TABLES = List.of("leader_locks", "leader_epochs", "leader_sessions");
     private static final List<String> FUNCTIONS = List.of(
             "highlander_lease_steps_1(text[], text[], text[], text[], bigint[], bigint[], text[], text, bigint)",
             "highlander_open_session_1(bigint)", "highlander_move_sessions_1(bigint[], bigint)",
@@ -84,9 +90,16 @@ final class Schema {
         }
     }
 
-    /** Lets the next {@link #ensure} create the tables again, on a server that has come back without them. */
-    void invalidate() {
-        ready = false;
+    /** Whether a statement failed for lack of a table, a function or the schema. */
+    static boolean isMissing(Exception failure) {
+        return Set.of("42P01", "42883", "3F000").contains(SqlErrors.state(failure));
+    }
+
+    /** Lets the next {@link #ensure} create the tables again, if a failure shows that they are gone. */
+    void noteFailure(Exception failure) {
+        if (isMissing(failure)) {
+            ready = false;
+        }
     }
 
     private void create() throws SQLException {
@@ -107,17 +120,30 @@ final class Schema {
             }
             LeaseDatabase.bound(connection, LONGEST_MIGRATION);
             int count = MIGRATIONS.apply(connection, database.schema());
+            if (!isComplete(connection)) {
+                count = migrateAgain(connection);
+            }
+            LeaseDatabase.bound(connection, LONGEST_MIGRATION);
             connection.commit();
             log.info("store=postgres database={} schema={} event=migrated migrations={}", database.config().location(),
                     database.schema(), count);
         }
     }
 
+    /** The history lists scripts whose tables or functions have been dropped. */
+    private int migrateAgain(Connection connection) throws SQLException {
+        LeaseDatabase.bound(connection, LONGEST_MIGRATION);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("delete from " + database.qualified(HISTORY) + " where type = 'SQL'");
+        }
+        return MIGRATIONS.apply(connection, database.schema());
+    }
+
     private boolean isComplete(Connection connection) throws SQLException {
         LeaseDatabase.bound(connection, database.config().answerTimeout());
         try (PreparedStatement statement = connection.prepareStatement(
-                "select bool_and(to_regprocedure(f) is not null) and to_regclass(?) is not null from unnest(?) as f")) {
-            statement.setString(1, database.qualified("leader_sessions"));
+                "select bool_and(to_regclass(t) is not null and to_regprocedure(f) is not null) from unnest(?) t, unnest(?) f")) {
+            statement.setArray(1, connection.createArrayOf("text", TABLES.stream().map(database::qualified).toArray()));
             statement.setArray(2, connection.createArrayOf("text",
                     FUNCTIONS.stream().map(database::qualified).toArray()));
             try (ResultSet result = statement.executeQuery()) {
@@ -141,8 +167,8 @@ final class Schema {
             return new LeaseStoreException("PostgreSQL at " + database.config().location()
                     + ": create the lease tables in schema "
                     + schema + ": " + String.valueOf(sql.getMessage()).lines().findFirst().orElse("")
-                    + "; the tables or functions are missing or incomplete and this role may not create them. Start the store once as a role"
-                    + " that may (create on schema " + schema
+                    + "; the tables or functions are missing or incomplete and this role may not create them. Run "
+                    + SCRIPT + " of Highlander, or start the store once, as a role that may (create on schema " + schema
                     + ", owner of an existing table leader_locks), then grant this one usage on the schema and select, insert,"
                     + " update and delete on leader_locks, leader_epochs and leader_sessions", found);
         }

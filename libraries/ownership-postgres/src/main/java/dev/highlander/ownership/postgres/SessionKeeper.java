@@ -143,6 +143,7 @@ final class SessionKeeper {
                     continue;
                 }
             } catch (SQLException e) {
+                schema.noteFailure(e);
                 failed(database.failure("open a session", e));
             } catch (LeaseStoreException e) {
                 failed(e);

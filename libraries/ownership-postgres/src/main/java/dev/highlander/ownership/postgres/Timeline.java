@@ -4,11 +4,9 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +26,8 @@ import org.slf4j.LoggerFactory;
  *     moment.
  * <li>On the first timeline, that record is the start of the server on which the tables were created. So a server that
  *     comes back empty is waited out too, and one that has kept its data is not.
+ * <li>The check also covers that record. A process that finds it gone or replaced knows that the tables were dropped or
+ *     emptied, and moves it to the present, unless another has recorded the loss already.
  * </ol>
  */
 final class Timeline {
@@ -35,8 +35,8 @@ final class Timeline {
     /** The timeline in eight hex digits, and the server's start: two standbys of one primary may be promoted to the same number. */
     private static final String IDENTITY = "left(pg_walfile_name(pg_current_wal_lsn()), 8)"
             + " || date_part('epoch', pg_postmaster_start_time())::bigint";
-    /** The check has failed; or a table, a function or the schema is missing, which is reported before the check is evaluated. */
-    private static final Set<String> SERVER_MAY_HAVE_CHANGED = Set.of("42704", "42P01", "42883", "3F000");
+    /** The SQLSTATE of an unknown setting, which is the only error with a text of its own that plain SQL can raise. */
+    private static final String CHECK_FAILED = "42704";
     /** Not supported (Aurora, whose replicas share the storage), not permitted, unknown, or not with this {@code wal_level}. */
     private static final Set<String> UNAVAILABLE = Set.of("0A000", "42501", "42883", "55000");
 
@@ -46,15 +46,14 @@ final class Timeline {
     }
 
     /** A server, and a reading of the time source that is not before the start of its timeline. */
-    private record Server(String identity, String check, FailoverWait.Cause cause, long since) {}
+    private record Server(String identity, @Nullable TimelineRow row, String check, FailoverWait.Cause cause,
+            long since) {}
 
     private final LeaseDatabase database;
-    private final Schema schema;
     private final TimeSource time;
     private volatile @Nullable Server known;
 
-    Timeline(LeaseDatabase database, Schema schema, TimeSource time) {
-        this.schema = schema;
+    Timeline(LeaseDatabase database, TimeSource time) {
         this.database = database;
         this.time = time;
     }
@@ -65,7 +64,8 @@ final class Timeline {
             try {
                 return carryOut(server, steps, call);
             } catch (SQLException e) {
-                if (!SERVER_MAY_HAVE_CHANGED.contains(String.valueOf(e.getSQLState()))) {
+                // A missing table is reported before the check is evaluated.
+                if (!CHECK_FAILED.equals(e.getSQLState()) && !Schema.isMissing(e)) {
                     throw e;
                 }
             }
@@ -93,29 +93,35 @@ final class Timeline {
     private Server refresh(Connection connection) throws SQLException {
         LeaseDatabase.bound(connection, database.config().answerTimeout());
         String identity = identity(connection);
+        long timeline = identity.isEmpty() ? 1 : Long.parseLong(identity.substring(0, 8), 16);
         Server server = known;
-        if (server != null && server.identity().equals(identity)) {
+        TimelineRow seen = server == null ? null : server.row();
+        if (seen != null && seen.timeline() == timeline
+                && query(connection, "select " + seen.isGone(database) + "::text").equals("true")) {
+            log.warn("store=postgres database={} event=leases-lost reason=\"the lease tables were dropped or emptied\""
+                    + " effect=\"no lease is granted for one TTL\"", database.config().location());
+            TimelineRow.recordLoss(connection, database, timeline);
+        } else if (server != null && server.identity().equals(identity)) {
             return server;
-        }
-        if (server != null && !hasTables(connection)) {
-            schema.invalidate();
-            throw new SQLException(
-                    "the server has restarted without the lease tables; the next request creates them", "42P01");
         }
         if (query(connection, "select current_setting('fsync')").equals("off")) {
             log.warn("store=postgres database={} event=unsafe-setting fsync=off expected=on"
                     + " effect=\"a crash of the host can reissue an epoch\"", database.config().location());
         }
-        long timeline = identity.isEmpty() ? 1 : Long.parseLong(identity.substring(0, 8), 16);
-        FailoverWait wait = timeline == 1 ? afterFirstStart(connection) : afterFailover(connection, timeline);
-        // An unknown setting is the only error with a text of its own that plain SQL can raise.
-        server = new Server(identity, identity.isEmpty()
-                ? "null"
-                : "case when pg_is_in_recovery() then null when " + IDENTITY + " <> '" + identity
-                        + "' then current_setting('highlander: the server has changed') end",
-                wait.cause(), time.nanos() - wait.elapsed().toNanos());
+        TimelineRow row = timeline == 1 ? afterFirstStart(connection) : afterFailover(connection, timeline);
+        FailoverWait wait = row == null ? FailoverWait.NONE : row.failoverWait();
+        TimelineRow watched = database.config().restartWait() ? row : null;
+        server = new Server(identity, watched, check(identity, watched), wait.cause(),
+                time.nanos() - wait.elapsed().toNanos());
         known = server;
         return server;
+    }
+
+    private String check(String identity, @Nullable TimelineRow row) {
+        String otherServer = identity.isEmpty() ? "false" : IDENTITY + " <> '" + identity + "'";
+        return "case when pg_is_in_recovery() then null when " + otherServer
+                + (row == null ? "" : " or " + row.isGone(database))
+                + " then current_setting('highlander: the server or its lease tables have changed') end";
     }
 
     /** Empty if the server does not tell. */
@@ -136,57 +142,34 @@ final class Timeline {
         }
     }
 
-    private boolean hasTables(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement("select to_regclass(?) is not null")) {
-            statement.setString(1, database.qualified("leader_epochs"));
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() && row.getBoolean(1);
-            }
-        }
-    }
-
     /** A row from before the server's start shows that the data has survived, also if no process has recorded the first start. */
-    private FailoverWait afterFirstStart(Connection connection) throws SQLException {
+    private @Nullable TimelineRow afterFirstStart(Connection connection) throws SQLException {
         if (!database.config().restartWait()) {
-            return FailoverWait.NONE;
+            return null;
         }
-        Duration elapsed = age(connection, 1, "coalesce((select updated_at from " + database.qualified("leader_epochs")
-                + " where updated_at <= pg_postmaster_start_time() limit 1), pg_postmaster_start_time())");
-        FailoverWait.logRestart(log, "postgres database=" + database.config().location(), elapsed);
-        return new FailoverWait(FailoverWait.Cause.RESTART, elapsed);
+        TimelineRow row = TimelineRow.readOrCreate(connection, database, 1,
+                "coalesce((select updated_at from " + database.qualified("leader_epochs")
+                        + " where updated_at <= pg_postmaster_start_time() limit 1), pg_postmaster_start_time())");
+        if (!row.recordsLoss()) {
+            FailoverWait.logRestart(log, "postgres database=" + database.config().location(), row.age());
+        }
+        return row;
     }
 
     /** A checkpoint on the timeline shows that it began earlier than now. Its time is rounded down to a second. */
-    private FailoverWait afterFailover(Connection connection, long timeline) throws SQLException {
+    private TimelineRow afterFailover(Connection connection, long timeline) throws SQLException {
         String began = query(connection, "select has_function_privilege('pg_control_checkpoint()', 'execute')::text")
                 .equals("true")
                         ? "least(clock_timestamp(), (select checkpoint_time + interval '1 second'"
                                 + " from pg_control_checkpoint() where timeline_id = " + timeline + "))"
                         : "clock_timestamp()";
-        Duration elapsed = age(connection, timeline, began);
-        if (elapsed.compareTo(FailoverWait.LONGEST) < 0) {
+        TimelineRow row = TimelineRow.readOrCreate(connection, database, timeline, began);
+        if (!row.recordsLoss() && row.age().compareTo(FailoverWait.LONGEST) < 0) {
             log.warn("store=postgres database={} event=failover timeline={} elapsed={}"
                     + " effect=\"no lease is granted until one TTL has elapsed\"", database.config().location(),
-                    timeline, elapsed);
+                    timeline, row.age());
         }
-        return new FailoverWait(elapsed);
-    }
-
-    /** The time since a timeline's recorded beginning. If there is no record yet, the SQL expression {@code began} becomes it. */
-    private Duration age(Connection connection, long timeline, String began) throws SQLException {
-        // No lease has such a name.
-        String key = "'#timeline-" + timeline + "'";
-        String epochs = database.qualified("leader_epochs");
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("select set_config('statement_timeout', '"
-                    + LeaseCall.statementTimeout(database.config().answerTimeout())
-                    + "', true), set_config('synchronous_commit', 'local', true); insert into " + epochs
-                    + " (key, epoch, updated_at) values (" + key + ", " + timeline + ", " + began
-                    + ") on conflict (key) do nothing");
-        }
-        return Duration.ofMillis(Long.parseLong(query(connection, "select greatest(0, floor(1000 *"
-                + " date_part('epoch', clock_timestamp() - max(updated_at))))::bigint from " + epochs + " where key = "
-                + key)));
+        return row;
     }
 
     private static String query(Connection connection, String sql) throws SQLException {

@@ -30,6 +30,7 @@ final class UncontendedCall {
     /** The driver prepares a statement for each size; larger batches share the function's fixed cost well enough. */
     private static final int LARGEST = 16;
 
+    private final String schema;
     private final String check;
     private final LeaseCall general;
     private final String cluster;
@@ -37,6 +38,7 @@ final class UncontendedCall {
     private final List<String> releases;
 
     UncontendedCall(LeaseDatabase database, String check) {
+        this.schema = database.schema();
         this.check = check;
         general = new LeaseCall(database, check);
         cluster = database.config().clusterName();
@@ -73,9 +75,9 @@ final class UncontendedCall {
                         .formatted(locks, database.channel()));
     }
 
-    /** The {@link Timeline}'s check, with which each grant begins. */
-    String check() {
-        return check;
+    /** Whether its statements use this schema, and begin each grant with this check of the {@link Timeline}. */
+    boolean isFor(String otherSchema, String otherCheck) {
+        return schema.equals(otherSchema) && check.equals(otherCheck);
     }
 
     /** As {@link LeaseCall#carryOut}. */

@@ -10,17 +10,24 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class SchemaTest {
     private static final LeaseName LEASE = LeaseName.of("tenant/default");
     private static final HolderId ANN = HolderId.of("ann", "1");
+    private static final Path SCRIPT = Path.of("../..", Schema.SCRIPT);
 
     private final Server server = Server.shared();
     private final String database = server.database();
@@ -61,7 +68,7 @@ class SchemaTest {
         try (PostgresLeaseStore plain = PostgresLeaseStore.open(as("plain"), Server.TIME)) {
             assertThatThrownBy(() -> Server.call(plain.read(LEASE))).isInstanceOf(LeaseStoreException.class)
                     .hasMessageContaining("may not create").hasMessageContaining("public")
-                    .hasMessageContaining("permission denied");
+                    .hasMessageContaining("permission denied").hasMessageContaining(Schema.SCRIPT);
 
             try (PostgresLeaseStore owner = server.open(database)) {
                 Server.call(owner.read(LEASE));
@@ -81,6 +88,34 @@ class SchemaTest {
                     .isEqualTo(new LeaseAnswer.Renewed());
             await().until(
                     () -> server.query(database, "select id from leader_sessions").size() == 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"public", "shop"})
+    void theScriptLetsARoleWorkThatMayCreateNothing(String schema, @TempDir Path migrations) throws IOException {
+        role("rows");
+        Files.copy(SCRIPT, migrations.resolve("V1__highlander.sql"));
+        Flyway.configure().dataSource(server.jdbcUrl(database), "postgres", "").schemas(schema)
+                .locations("filesystem:" + migrations).load().migrate();
+        server.execute(database, """
+                grant usage on schema %1$s to %2$s; alter role %2$s set search_path = %1$s;
+                grant select, insert, update, delete on all tables in schema %1$s to %2$s"""
+                .formatted(schema, "rows_" + database));
+
+        try (PostgresLeaseStore store = PostgresLeaseStore.open(as("rows"), Server.TIME)) {
+            assertThat(Server.call(store.acquire(LEASE, ANN, ofSeconds(90)))).isInstanceOf(LeaseAnswer.Granted.class);
+        }
+    }
+
+    @Test
+    void migrationsCompleteTablesThatHaveNoHistoryAndKeepTheirLeases() throws IOException {
+        server.execute(database, Files.readString(SCRIPT));
+        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(20)))) {
+            Server.call(store.acquire(LEASE, ANN, ofSeconds(90)));
+            server.execute(database, "drop function highlander_lease_steps_1");
+
+            assertThat(Server.call(store.read(LEASE)).holder()).isEqualTo(ANN);
         }
     }
 
