@@ -3,6 +3,7 @@ import dev.highlander.ownership.LeaseLock;
 import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.RunOutcome;
 import dev.highlander.ownership.time.SystemTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -22,10 +23,14 @@ public class OncePerTime {
             }
 
             for (int replica = 0; replica < 2; replica++) {
-                Instant scheduled = Instant.parse("2026-03-01T02:00:00Z"); // from your scheduler, not from the clock
+                Instant scheduled = Instant.parse("2026-03-01T02:00:00Z"); // the same instant on every replica
                 RunOutcome outcome = leases.runOnce("reports/nightly", scheduled, ownership -> System.out.println("reporting"));
                 System.out.println(outcome);
             }
+
+            long period = Duration.ofSeconds(10).toMillis();
+            Instant start = Instant.ofEpochMilli(System.currentTimeMillis() / period * period);
+            leases.runOnce("inbox/poll", start, ownership -> System.out.println("polling"));
         }
     }
 }

@@ -72,20 +72,14 @@ public final class LeaseLock implements AutoCloseable {
         return elector;
     }
 
-    /**
-     * Waits for the outcome of the attempt.
-     *
-     * @return whether the lease was gained; false if another holds it
-     * @throws LeaseStoreException if that could not be found out
-     */
-    boolean await() throws InterruptedException {
+    /** Waits until the attempt is {@linkplain #decided decided}. */
+    void await() throws InterruptedException {
         try {
             awaitDecision();
         } catch (InterruptedException e) {
             elector.stop();
             throw e;
         }
-        return wasGranted();
     }
 
     /** Completes when the lease is gained, or the attempt has ended without it. */
@@ -117,7 +111,11 @@ public final class LeaseLock implements AutoCloseable {
         return gained.getNow(null) == null && elector.status().regression() != null;
     }
 
-    /** Like {@link #await}, once the attempt is {@linkplain #decided decided}. */
+    /**
+     * Returns whether the decided attempt gained the lease; false if another holds it.
+     *
+     * @throws LeaseStoreException if that could not be found out
+     */
     boolean wasGranted() {
         if (gained.getNow(null) != null) {
             return true;

@@ -97,21 +97,29 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      * Takes a lease if it is free now. Unlike {@link #take}, it makes one attempt, and the process does not stay a
      * candidate. Not reentrant: a lease that this process holds is not free. If the store's server has just
      * {@linkplain Highlander.Builder#restartWait started without its data}, the call first waits for up to one TTL,
-     * because otherwise every process would skip its work.
+     * because otherwise every process would skip its work. If the store has lost an epoch that this process or the fence
+     * has seen, the call waits one TTL, repairs the store and tries again.
      *
      * @param lease the name of the lease
      * @return the lock, to be closed; empty if the lease is held
      * @throws InterruptedException if interrupted; the attempt is given up
-     * @throws LeaseStoreException if the store or the fence does not respond within the lease's TTL, or the store has
-     *     lost an epoch that this process has seen; the call then waits one TTL and repairs the store
+     * @throws LeaseStoreException if the store or the fence does not respond within the lease's TTL, or the store
+     *     loses its epochs again after that repair
      * @throws IllegalStateException if this is closed
      */
     public Optional<LeaseLock> tryTake(String lease) throws InterruptedException {
         LeaseName name = LeaseName.of(lease);
         lockNames.note(name);
+        boolean repaired = false;
         while (true) {
             LeaseLock lock = electors.attempt(name);
-            if (lock.await()) {
+            lock.await();
+            if (lock.foundDataLoss() && !repaired) {
+                // The elector has waited out any holder that the store forgot, and has raised the epoch.
+                repaired = true;
+                continue;
+            }
+            if (lock.wasGranted()) {
                 return Optional.of(lock);
             }
             Duration wait = lock.remainingRestartWait();

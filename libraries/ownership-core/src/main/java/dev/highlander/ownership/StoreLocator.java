@@ -34,7 +34,7 @@ final class StoreLocator {
                         + (scheme.matches()
                                 ? "no store on the class path for '" + scheme.group(1) + "'"
                                 : "it has no scheme")
-                        + ", expected redis:// with highlander-ownership-redis, postgres:// or jdbc:postgresql: with"
+                        + ", expected redis:// or valkey:// with highlander-ownership-redis, postgres:// or jdbc:postgresql: with"
                         + " highlander-ownership-postgres, jdbc:mysql: or jdbc:mariadb: with highlander-ownership-mysql, or memory:"));
     }
 

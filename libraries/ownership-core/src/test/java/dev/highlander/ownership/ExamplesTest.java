@@ -53,7 +53,7 @@ class ExamplesTest {
     @Test
     void aScheduledTimeRunsOnce() throws Exception {
         assertThat(run("OncePerTime")).containsExactly("cleaning with epoch 1", "ran: true", "cleaning with epoch 2",
-                "reporting", "RAN", "ALREADY_STARTED");
+                "reporting", "RAN", "ALREADY_STARTED", "polling");
     }
 
     @Test

@@ -118,9 +118,10 @@ class TryOrSkipTest {
         fence.raise(JOB, HolderId.of("earlier", "1"), new Epoch(7));
         try (LeaseManager fenced = LeaseManager.over(new Wire(store, time), time).as("eve").fencedBy(fence)
                 .with(config -> config.ttl(ofSeconds(2))).open()) {
-            assertThatThrownBy(() -> fenced.tryTake("job")).isInstanceOf(LeaseStoreException.class);
+            long began = time.nanos();
 
-            assertThat(ann.tryTake("job").orElseThrow().ownership().epoch()).isEqualTo(new Epoch(8));
+            assertThat(fenced.tryTake("job").orElseThrow().ownership().epoch()).isEqualTo(new Epoch(8));
+            assertThat(time.since(began)).as("the wait for a forgotten holder").isGreaterThanOrEqualTo(ofSeconds(2));
         }
     }
 
