@@ -61,7 +61,7 @@ record RedisAddress(Kind kind, boolean tls, @Nullable String user, @Nullable Str
         if (colon < 0) {
             throw bad(uri, EXPECTED);
         }
-        String scheme = uri.substring(0, colon);
+        String scheme = uri.substring(0, colon).replaceFirst("^valkey", "redis");
         boolean tls = scheme.startsWith("rediss");
         Kind kind = KINDS.get(tls ? "redis" + scheme.substring("rediss".length()) : scheme);
         if (kind == null) {

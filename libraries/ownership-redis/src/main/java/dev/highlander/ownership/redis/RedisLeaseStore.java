@@ -92,12 +92,19 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
      *
      * @param time the clock for the store's timeouts, not for leases; must outlive the store
      * @throws IllegalArgumentException if a certificate file cannot be read
+     * @throws IllegalStateException if the application's Netty is too old for its Lettuce
      */
     public static RedisLeaseStore open(RedisLeaseStoreConfig config, TimeSource time) {
-        RedisLeaseStore store = new RedisLeaseStore(config, time);
-        store.link.open();
-        store.sentinels.open();
-        return store;
+        try {
+            RedisLeaseStore store = new RedisLeaseStore(config, time);
+            store.link.open();
+            store.sentinels.open();
+            return store;
+        } catch (LinkageError e) {
+            throw new IllegalStateException("redis: the Lettuce and Netty on the class path do not work together (" + e
+                    + "). Lettuce 7 needs Netty 4.2; with Netty 4.1, as in Quarkus 3, use io.lettuce:lettuce-core 6.8",
+                    e);
+        }
     }
 
     /** {@inheritDoc} A TTL of more than a year is refused with {@link IllegalArgumentException}. */

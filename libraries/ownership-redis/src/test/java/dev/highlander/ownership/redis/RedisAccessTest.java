@@ -111,7 +111,8 @@ class RedisAccessTest {
         try (RedisServer server = RedisServer.start(folder, "--user", "shop", "on", ">secret", "~shop*", "~{shop*",
                 "resetchannels", "+@all")) {
             String uri = "redis://shop:secret@127.0.0.1:" + server.port();
-            try (Highlander plain = Highlander.connect(uri); Highlander prefixed = Highlander.connect(uri, "shop:")) {
+            try (Highlander plain = Highlander.connect(uri);
+                    Highlander prefixed = Highlander.connect(uri.replace("redis:", "valkey:"), "shop:")) {
                 assertThat(plain.tryRun("shop:job", ownership -> {})).isTrue();
                 assertThat(prefixed.runOnce("job", Instant.ofEpochSecond(1), ownership -> {}))
                         .isEqualTo(RunOutcome.RAN);

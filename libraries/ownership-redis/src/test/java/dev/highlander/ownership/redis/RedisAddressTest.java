@@ -26,6 +26,12 @@ class RedisAddressTest {
         assertThat(RedisAddress.parse("redis://[::1]").hosts()).containsExactly(new Host("::1", 6379));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"://valkey", "s://valkey:secret@h/1", "-sentinel://a,b#main", "s-cluster://a,b"})
+    void valkeyIsAnotherNameForEachScheme(String rest) {
+        assertThat(RedisAddress.parse("valkey" + rest)).isEqualTo(RedisAddress.parse("redis" + rest));
+    }
+
     @Test
     void readsSentinelsAndClusters() {
         assertThat(RedisAddress.parse("redis-sentinel://:secret@a,b:7000/2#main"))

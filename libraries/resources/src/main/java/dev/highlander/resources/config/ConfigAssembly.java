@@ -350,7 +350,7 @@ final class ConfigAssembly {
     }
 
     private static Optional<Secret> redisUri(String text) {
-        return Optional.of(text)
+        return Optional.of(text.replaceFirst("^valkey", "redis"))
                 .filter(uri -> uri.matches(
                         "(?i)(redis|rediss|redis-sentinel|rediss-sentinel|redis-cluster|rediss-cluster)://\\S+"))
                 .map(Secret::new);

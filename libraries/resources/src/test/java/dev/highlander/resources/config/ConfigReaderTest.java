@@ -320,6 +320,13 @@ class ConfigReaderTest {
     }
 
     @Test
+    void aValkeyUriIsARedisUri() throws InvalidConfigException {
+        LoadedConfig loaded = ConfigReader.read("c.yaml", "redis: {uri: 'valkeys://valkey', caFile: ca.crt}",
+                new ConfigSources(Optional.empty(), Map.of(), Map.of(), "h"));
+        assertThat(loaded.config().redis().uri().reveal()).isEqualTo("rediss://valkey");
+    }
+
+    @Test
     void redisMayBeNamedByAUriThatNobodySees() throws InvalidConfigException {
         LoadedConfig loaded = ConfigReader.read("c.yaml", "redis:\n  uri: rediss://me:hunter2@h:6380/1\n",
                 new ConfigSources(Optional.empty(), Map.of(), Map.of(), "h"));
