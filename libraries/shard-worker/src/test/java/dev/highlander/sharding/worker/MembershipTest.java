@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order of a worker's steps during a handover. */
 class MembershipTest {
@@ -31,6 +33,7 @@ class MembershipTest {
     private final Tenure tenure = new Tenure("", time::nanos, () -> {});
     private final Store store = new Store();
     private boolean prepared = true;
+    private SlotSet inherited = SlotSet.NONE;
     private final Membership membership = new Membership(store, shard(ShardInstanceSpec.joining("a", "keys")),
             new Identity("default", "keys", "a", "", ""), () -> "me", Duration.ofSeconds(30), tenure, new Work(), time,
             time.clock());
@@ -39,7 +42,9 @@ class MembershipTest {
     private final class Store implements ShardStore {
         private ShardInstance present = shard(ShardInstanceSpec.joining("a", "keys"));
         private long version;
+        String uid = "uid";
         boolean away;
+        Duration responseTime = Duration.ZERO;
 
         /** Updates the assignment, as the manager would. */
         void grant(long epoch, List<HashRange> ranges, List<Leaving> leaving, Arriving... arriving) {
@@ -49,8 +54,15 @@ class MembershipTest {
             done.clear();
         }
 
+        /** Gives the shard to another process. The worker gets no watch event. */
+        void replaceHolder() {
+            put(present.with(
+                    new ShardInstanceSpec("a", "keys", 9, "other", null, List.of(LOW, HIGH), List.of(), List.of())));
+            done.clear();
+        }
+
         private ShardInstance put(ShardInstance shard) {
-            shard.setMetadata(new ObjectMetaBuilder().withName("a").withUid("uid")
+            shard.setMetadata(new ObjectMetaBuilder().withName("a").withUid(uid)
                     .withResourceVersion(Long.toString(++version)).build());
             present = shard;
             return shard;
@@ -61,6 +73,10 @@ class MembershipTest {
             if (away) {
                 throw new KubernetesClientException("the API server does not answer");
             }
+            if (ShardStore.version(shard) != version) {
+                throw new KubernetesClientException("it has another version", CONFLICT, null);
+            }
+            time.pass(responseTime);
             done.add("reports " + shard.statusOrSilent().epoch());
             return put(shard);
         }
@@ -108,6 +124,12 @@ class MembershipTest {
         }
 
         @Override
+        public void inherits(SlotSet gained) {
+            assertThat(tenure.owned().intersects(gained)).as("owned before their state is read").isFalse();
+            inherited = inherited.plus(gained);
+        }
+
+        @Override
         public void leaves(SlotSet slots, long epoch) {
             done.add("gives up " + slots.size());
         }
@@ -132,7 +154,7 @@ class MembershipTest {
         membership.turn();
         store.grant(1, List.of(LOW, HIGH), List.of());
         membership.turn();
-        assertThat(tenure.owned()).isEqualTo(SlotSet.ALL);
+        assertThat(tenure.owned()).isEqualTo(SlotSet.ALL).isEqualTo(inherited);
     }
 
     private void leave() {
@@ -202,5 +224,103 @@ class MembershipTest {
         store.grant(3, List.of(), List.of(new Leaving("b", 3, "", List.of(LOW))), new Arriving("c", 2, List.of(HIGH)));
         membership.turn();
         assertThat(done).contains("gives up 8192", "reports 3");
+    }
+
+    @Test
+    void aTaskIsInterruptedOneLeaseAfterTheLastAcceptedHeartbeatWasSent() {
+        owning();
+        time.pass(Duration.ofSeconds(10));
+        store.responseTime = Duration.ofSeconds(15);
+        membership.turn();
+        store.away = true;
+        try (Permit _ = tenure.enter(0).orElseThrow()) {
+            assertThatThrownBy(membership::turn).isInstanceOf(KubernetesClientException.class);
+            time.pass(Duration.ofSeconds(14));
+            assertThat(Thread.interrupted()).isFalse();
+            time.pass(Duration.ofSeconds(1));
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void aRejectedHeartbeatRenewsNothingAndTheWorkerBecomesACandidate() {
+        owning();
+        time.pass(Duration.ofSeconds(30));
+        store.replaceHolder();
+        membership.turn();
+        assertThat(tenure.enter(0)).isEmpty();
+
+        membership.turn();
+        membership.turn();
+        assertThat(tenure.remaining()).isZero();
+        assertThat(store.present.statusOrSilent().candidate()).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShardThatIsTakenAwayOrRecreatedInterruptsItsTasks(boolean recreated) {
+        owning();
+        try (Permit _ = tenure.enter(0).orElseThrow()) {
+            if (recreated) {
+                store.uid = "another";
+                store.create(shard(ShardInstanceSpec.joining("a", "keys")));
+            } else {
+                store.replaceHolder();
+            }
+            membership.take(store.present);
+            membership.turn();
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(tenure.enter(0)).isEmpty();
+        }
+    }
+
+    @Test
+    void aLateWatchEventIsIgnored() {
+        owning();
+        ShardInstance earlier = store.present;
+        leave();
+        membership.take(earlier);
+        membership.turn();
+
+        assertThat(tenure.enter(SlotSet.SLOTS - 1)).isEmpty();
+    }
+
+    @Test
+    void aStoppingWorkerFinishesOnlyAfterItsSlotsAndTasksAreGone() {
+        owning();
+        membership.stop();
+        membership.turn();
+        assertThat(membership.isFinished()).isFalse();
+        try (Permit _ = tenure.enter(0).orElseThrow()) {
+            store.grant(2, List.of(), List.of(new Leaving("b", 2, "", List.of(LOW, HIGH))));
+            membership.turn();
+            assertThat(membership.isFinished()).isFalse();
+        }
+        membership.turn();
+        assertThat(membership.isFinished()).isTrue();
+    }
+
+    @Test
+    void theLastStateOfIdleSlotsIsSavedOnlyUnderALease() {
+        owning();
+        try (Permit _ = tenure.enter(0).orElseThrow()) {
+            membership.saveRemainingState();
+        }
+        assertThat(done).endsWith("gives up " + (SlotSet.SLOTS - 1));
+
+        done.clear();
+        time.pass(Duration.ofSeconds(30));
+        membership.saveRemainingState();
+        assertThat(done).noneMatch(step -> step.startsWith("gives up"));
+    }
+
+    @Test
+    void aGoodbyeDoesNotOverwriteTheStatusOfASuccessor() {
+        owning();
+        store.replaceHolder();
+
+        assertThat(membership.sayGoodbye()).isTrue();
+        assertThat(done).isEmpty();
     }
 }

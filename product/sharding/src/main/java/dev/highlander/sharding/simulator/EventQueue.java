@@ -8,10 +8,16 @@ import java.util.PriorityQueue;
 final class EventQueue {
     private final PriorityQueue<Event> queue = new PriorityQueue<>(
             Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final Runnable afterEach;
+    private boolean blocked;
     private long now;
     private long order;
 
     private record Event(long at, long order, Runnable action) {}
+
+    EventQueue(Runnable afterEach) {
+        this.afterEach = afterEach;
+    }
 
     /** The global time in nanoseconds since the start. Simulated processes cannot read it. */
     long now() {
@@ -26,16 +32,25 @@ final class EventQueue {
         queue.add(new Event(Math.max(now, time), order++, action));
     }
 
-    /** Runs the next event if it is due by {@code end}, and returns whether there was one. */
-    boolean next(long end) {
-        Event event = queue.peek();
-        if (event == null || event.at > end) {
-            now = end;
-            return false;
+    /** Runs the events that are due by {@code end}. An event that {@linkplain #block blocks} may take the clock beyond it. */
+    void runUntil(long end) {
+        while (!queue.isEmpty() && queue.element().at <= end) {
+            Event event = queue.remove();
+            now = event.at;
+            event.action.run();
+            afterEach.run();
         }
-        queue.remove();
-        now = event.at;
-        event.action.run();
-        return true;
+        now = Math.max(now, end);
+    }
+
+    /** Blocks the present event while the others go on. They run on its stack, so only one may block at a time. */
+    void block(long until) {
+        blocked = true;
+        runUntil(until);
+        blocked = false;
+    }
+
+    boolean mayBlock() {
+        return !blocked;
     }
 }

@@ -57,7 +57,7 @@ final class InvariantChecker {
         return !worker.machine.isDead() && worker.tenure.remaining().isPositive();
     }
 
-    /** Checks a task's start: no other worker with a valid lease may have a task in the same slot. */
+    /** Checks a task's start: no other worker may be at work in the same slot. */
     void begins(SimulatedWorker by, Permit permit) {
         if (fatalSlots.contains(permit.slot())) {
             fatalSlots = fatalSlots.minus(SlotSet.of(IntStream.of(permit.slot())));
@@ -66,11 +66,17 @@ final class InvariantChecker {
             }
         }
         for (SimulatedWorker other : workers) {
-            if (other != by && acts(other)
-                    && other.working.keySet().stream().anyMatch(work -> work.slot() == permit.slot())) {
+            if (other != by && other.working.keySet().stream()
+                    .anyMatch(task -> task.slot() == permit.slot() && isAtWork(other, task))) {
                 violate(by.name + " begins with slot " + permit.slot() + " on which " + other.name + " works still");
             }
         }
+    }
+
+    /** Once its lease has ended, a worker must have interrupted its tasks, unless it is paused and cannot. */
+    private static boolean isAtWork(SimulatedWorker worker, Permit task) {
+        return acts(worker)
+                || !(worker.machine.isDead() || worker.machine.isPaused() || worker.interrupted.contains(task));
     }
 
     /** A task has killed its worker, so the slot's next task must know of that. */

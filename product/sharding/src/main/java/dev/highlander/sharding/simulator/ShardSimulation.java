@@ -12,25 +12,26 @@ import java.util.Random;
 
 /**
  * One seeded simulation of the shard protocol. During the fault phase, workers join, leave, crash, pause and are
- * partitioned, managers are replaced without always noticing, and writes arrive late. Once the faults stop, every slot
- * must soon have exactly one stable owner. Then one worker joins and one leaves, with close to the minimal number of
- * moves.
+ * partitioned, managers are replaced without always noticing, and writes and responses arrive late. Once the faults stop,
+ * every slot must soon have exactly one stable owner. Then one worker joins and one leaves, with close to the minimal
+ * number of moves.
  *
- * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks
- * that a slow task delays only its slot.
+ * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. The last moves check
+ * that a slow task delays only its slot, and is interrupted when its lease ends.
  */
 public final class ShardSimulation {
     private static final int MOST_WORKERS = 8;
     /** The allowed ratio of actual to minimal moves. */
     private static final double MOST_MOVES = 1.1;
 
-    private final EventQueue events = new EventQueue();
+    private final EventQueue events = new EventQueue(this::check);
     private final SimulatedApiServer server = new SimulatedApiServer();
     private final List<SimulatedWorker> workers = new ArrayList<>();
     private final List<SimulatedManager> managers = new ArrayList<>();
     private final InvariantChecker checker = new InvariantChecker(events, workers);
     private final ShardConfigSpec config;
     private final Random chance;
+    private final Mistake mistake;
     private int named;
     private int pods;
     private boolean calm;
@@ -47,7 +48,8 @@ public final class ShardSimulation {
     public record Result(long seed, List<String> violations, long effects, long refused, Duration recovered,
             long writes) {}
 
-    private ShardSimulation(long seed, ShardConfigSpec config) {
+    private ShardSimulation(long seed, ShardConfigSpec config, Mistake mistake) {
+        this.mistake = mistake;
         this.chance = new Random(seed);
         this.config = config;
     }
@@ -59,9 +61,13 @@ public final class ShardSimulation {
      * @param trouble the length of the fault phase, in virtual time
      */
     public static Result run(long seed, ShardConfigSpec config, Duration trouble) {
-        ShardSimulation simulation = new ShardSimulation(seed, config);
+        return run(seed, config, trouble, Mistake.NONE);
+    }
+
+    static Result run(long seed, ShardConfigSpec config, Duration trouble, Mistake mistake) {
+        ShardSimulation simulation = new ShardSimulation(seed, config, mistake);
         simulation.begin();
-        simulation.pass(trouble, true);
+        simulation.pass(trouble);
         return simulation.settle(seed);
     }
 
@@ -73,13 +79,12 @@ public final class ShardSimulation {
         disturb();
     }
 
-    private void pass(Duration length, boolean watching) {
-        long end = events.now() + length.toNanos();
-        while (events.next(end)) {
-            if (watching) {
-                checker.look();
-            }
-        }
+    private void pass(Duration length) {
+        events.runUntil(events.now() + length.toNanos());
+    }
+
+    private void check() {
+        checker.look();
     }
 
     private void join() {
@@ -88,7 +93,7 @@ public final class ShardSimulation {
 
     private void start(String name, String pod) {
         SimulatedWorker worker = new SimulatedWorker(events, server, chance, checker, name, pod,
-                config.healthCheckInterval());
+                config.healthCheckInterval(), mistake);
         if (!calm && chance.nextInt(3) == 0) {
             worker.machine.writeLegacyStatus();
         }
@@ -111,7 +116,7 @@ public final class ShardSimulation {
         }
         workers.removeIf(worker -> worker.machine.isDead());
         Duration lease = config.healthCheckInterval();
-        switch (workers.isEmpty() ? 0 : chance.nextInt(14)) {
+        switch (workers.isEmpty() ? 0 : chance.nextInt(16)) {
             case 0, 1 -> {
                 if (workers.size() < MOST_WORKERS) {
                     join();
@@ -138,6 +143,8 @@ public final class ShardSimulation {
                 SimulatedWorker doomed = any();
                 doomed.machine.run(doomed::runFatalTask);
             }
+            case 13 -> any().machine.delayNextResponse(upTo(lease.multipliedBy(2)));
+            case 14 -> managers.getLast().machine.delayNextResponse(upTo(lease));
             default -> replaceManager();
         }
         events.after(upTo(lease.dividedBy(2)), this::disturb);
@@ -174,8 +181,8 @@ public final class ShardSimulation {
     /** Stops the faults, and checks that the assignment converges and stays stable. */
     private Result settle(long seed) {
         calm = true;
-        workers.forEach(worker -> worker.machine.stray(0));
-        managers.forEach(manager -> manager.machine.stray(0));
+        workers.forEach(worker -> worker.machine.endDelays());
+        managers.forEach(manager -> manager.machine.endDelays());
         workers.removeIf(worker -> worker.machine.isDead());
         if (workers.stream().filter(this::isUnrivalled).allMatch(SimulatedWorker::isEnding)) {
             join();
@@ -184,7 +191,7 @@ public final class ShardSimulation {
         Duration bound = config.healthCheckInterval().multipliedBy(8);
         Duration recovered = bound;
         while (events.now() - begin < bound.toNanos()) {
-            pass(Duration.ofMillis(100), true);
+            pass(Duration.ofMillis(100));
             if (checker.served().equals(SlotSet.ALL)) {
                 recovered = Duration.ofNanos(events.now() - begin);
                 break;
@@ -197,9 +204,9 @@ public final class ShardSimulation {
         // Load balancing moves a tenth of the ring per round, which takes one lease to measure and up to two to
         // prepare.
         boolean inRounds = config.loadBalanceStrategy() == LoadBalanceStrategy.LEAST_LOADED;
-        pass(config.healthCheckInterval().multipliedBy(inRounds ? 30 : 6), true);
+        pass(config.healthCheckInterval().multipliedBy(inRounds ? 30 : 6));
         List<Long> epochs = epochs();
-        pass(config.healthCheckInterval().multipliedBy(4), true);
+        pass(config.healthCheckInterval().multipliedBy(4));
         if (!epochs.equals(epochs())) {
             checker.violate("keys move still, long after all went well: " + epochs + " " + epochs());
         }
@@ -209,6 +216,7 @@ public final class ShardSimulation {
         }
         joinAndLeave();
         leaveWithSlowTask();
+        loseLeaseDuringSlowResponse();
         return new Result(seed, checker.violations(), checker.effects(), checker.refused(), recovered,
                 server.revision());
     }
@@ -232,21 +240,33 @@ public final class ShardSimulation {
     private void leaveWithSlowTask() {
         join();
         SimulatedWorker leaver = workers.getLast();
-        workers.forEach(worker -> worker.machine.stray(0));
+        workers.forEach(worker -> worker.machine.endDelays());
         Duration enough = config.healthCheckInterval().multipliedBy(4);
-        pass(enough, true);
+        pass(enough);
         SlotSet slow = SlotSet.of(leaver.tenure.owned().stream().limit(1));
         slow.forEach(slot -> leaver.run(slot, enough.plus(config.healthCheckInterval()), () -> {}));
         leaver.end();
-        pass(enough, true);
+        pass(enough);
         if (slow.isEmpty() || !checker.served().equals(SlotSet.ALL.minus(slow))) {
             checker.violate(
                     "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(checker.served()).size() + " slots");
         }
-        pass(config.healthCheckInterval().multipliedBy(2), true);
+        pass(config.healthCheckInterval().multipliedBy(2));
         if (!checker.served().equals(SlotSet.ALL)) {
             checker.violate("the slot of a slow task does not follow the others");
         }
+    }
+
+    /** A worker's slots move while it waits for the response to a heartbeat, and one of them has a task in flight. */
+    private void loseLeaseDuringSlowResponse() {
+        Duration lease = config.healthCheckInterval();
+        join();
+        SimulatedWorker slow = workers.getLast();
+        slow.machine.endDelays();
+        pass(lease.multipliedBy(4));
+        slow.runSlowTask(lease.multipliedBy(5));
+        slow.machine.delayNextResponse(lease.multipliedBy(4));
+        pass(lease.multipliedBy(5));
     }
 
     /** Whether no other process wants its shard. */
@@ -256,7 +276,7 @@ public final class ShardSimulation {
 
     private long movesUntilRest() {
         long before = checker.moves();
-        pass(config.healthCheckInterval().multipliedBy(6), true);
+        pass(config.healthCheckInterval().multipliedBy(6));
         return checker.moves() - before;
     }
 

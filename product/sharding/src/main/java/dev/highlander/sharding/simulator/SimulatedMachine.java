@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated machine. Its clock drifts by up to 0.4%, and it can be paused. Its connection to the API server can be
- * partitioned, lose responses, or deliver a write long after the sender timed out.
+ * partitioned, delay or lose responses, or deliver a write long after the sender timed out.
  */
 final class SimulatedMachine implements TimeSource, ShardStore {
     private static final Duration SLOWEST_EVENT = Duration.ofMillis(40);
@@ -33,6 +33,8 @@ final class SimulatedMachine implements TimeSource, ShardStore {
     private boolean legacy;
     /** One write in this many is delayed and loses its response; 0 for none. */
     private int strayOdds;
+    private Duration responseDelay = Duration.ZERO;
+    private Runnable onInterrupt = () -> {};
 
     /**
      * Creates a machine with its own clock and watch.
@@ -65,7 +67,24 @@ final class SimulatedMachine implements TimeSource, ShardStore {
             events.at(pausedUntil, () -> run(action));
         } else {
             action.run();
+            noticeInterrupt();
         }
+    }
+
+    /** All tasks share the simulation's thread, so an interrupt belongs to the machine that has just acted. */
+    private void noticeInterrupt() {
+        if (Thread.interrupted()) {
+            onInterrupt.run();
+        }
+    }
+
+    void onInterrupt(Runnable action) {
+        onInterrupt = action;
+    }
+
+    /** The next write takes effect at once, but its caller waits this long. */
+    void delayNextResponse(Duration delay) {
+        responseDelay = delay;
     }
 
     boolean isPaused() {
@@ -92,6 +111,11 @@ final class SimulatedMachine implements TimeSource, ShardStore {
         strayOdds = odds;
     }
 
+    void endDelays() {
+        strayOdds = 0;
+        responseDelay = Duration.ZERO;
+    }
+
     /** From now on its statuses have only the fields that a worker of 0.5.0 writes. */
     void writeLegacyStatus() {
         legacy = true;
@@ -110,7 +134,8 @@ final class SimulatedMachine implements TimeSource, ShardStore {
     @Override
     public Cancellable after(Duration delay, Runnable action) {
         boolean[] cancelled = new boolean[1];
-        events.after(Duration.ofNanos((long) (delay.toNanos() / speed)), () -> run(() -> {
+        // Rounded up, because a timer never fires early.
+        events.after(Duration.ofNanos((long) (delay.toNanos() / speed) + 2), () -> run(() -> {
             if (!cancelled[0]) {
                 action.run();
             }
@@ -185,6 +210,22 @@ final class SimulatedMachine implements TimeSource, ShardStore {
             });
             throw new KubernetesClientException("no answer within the time that it was given");
         }
-        return request.get();
+        ShardInstance response = request.get();
+        if (responseDelay.isPositive() && events.mayBlock()) {
+            awaitResponse();
+        }
+        return response;
+    }
+
+    private void awaitResponse() {
+        noticeInterrupt();
+        events.block(events.now() + responseDelay.toNanos());
+        responseDelay = Duration.ZERO;
+        while (isPaused()) {
+            events.block(pausedUntil);
+        }
+        if (dead) {
+            throw new KubernetesClientException("the process died before the response");
+        }
     }
 }

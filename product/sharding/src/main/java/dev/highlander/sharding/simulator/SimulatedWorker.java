@@ -12,10 +12,12 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** A simulated worker that processes random keys. Its side effects may arrive late. */
@@ -29,6 +31,8 @@ final class SimulatedWorker {
     private final EventQueue events;
     private final Random chance;
     private final InvariantChecker checker;
+    private final Duration lease;
+    private final Mistake mistake;
     final String name;
     final String pod;
     final SimulatedMachine machine;
@@ -36,20 +40,27 @@ final class SimulatedWorker {
     private final Membership membership;
     /** The tasks in flight, with the holder token under which each started. */
     final Map<Permit, String> working = new HashMap<>();
+    /** Those of them that were told to stop. They run on, as a task may that is stuck in a request. */
+    final Set<Permit> interrupted = new HashSet<>();
     /** The slots that came marked as recovering. */
     SlotSet inheritedRecovering = SlotSet.NONE;
     private long turnAt = Long.MAX_VALUE;
+    private boolean inTurn;
     private boolean ending;
 
     SimulatedWorker(EventQueue events, SimulatedApiServer server, Random chance, InvariantChecker checker, String name,
-            String pod,
-            Duration lease) {
+            String pod, Duration lease, Mistake mistake) {
+        this.lease = lease;
+        this.mistake = mistake;
         this.events = events;
         this.chance = chance;
         this.checker = checker;
         this.name = name;
         this.pod = pod;
         this.machine = new SimulatedMachine(events, server, chance, this::hear);
+        if (mistake != Mistake.NO_INTERRUPT) {
+            machine.onInterrupt(() -> interrupted.addAll(working.keySet()));
+        }
         this.tenure = new Tenure("", machine::nanos, () -> turnSoon(Duration.ZERO));
         ShardInstance joining = new ShardInstance();
         joining.setMetadata(new ObjectMetaBuilder().withName(name).build());
@@ -95,11 +106,21 @@ final class SimulatedWorker {
             return; // Superseded by an earlier turn.
         }
         turnAt = Long.MAX_VALUE;
+        if (inTurn) {
+            turnSoon(AGAIN); // It is waiting for a response.
+            return;
+        }
+        inTurn = true;
+        long began = events.now();
         try {
             turnSoon(membership.turn());
+            if (mistake == Mistake.LEASE_FROM_THE_RESPONSE && events.now() > began) {
+                tenure.promised(machine.nanos(), lease);
+            }
         } catch (KubernetesClientException ignored) {
             turnSoon(AGAIN);
         }
+        inTurn = false;
         if (membership.isFinished()) {
             machine.die();
         }
@@ -160,6 +181,9 @@ final class SimulatedWorker {
             String token = tenure.token();
             working.put(permit, token);
             checker.begins(this, permit);
+            if (mistake == Mistake.RELEASES_A_BUSY_SLOT) {
+                permit.close();
+            }
             events.after(length, () -> machine.run(() -> {
                 finish(permit, token);
                 afterwards.run();
@@ -169,6 +193,7 @@ final class SimulatedWorker {
 
     private void finish(Permit permit, String token) {
         working.remove(permit);
+        interrupted.remove(permit);
         // One effect in ten is delayed in the network, and may outlive its sender.
         Duration way = chance.nextInt(10) == 0 ? some(LATEST_EFFECT) : Duration.ZERO;
         events.after(way, () -> checker.effect(permit.slot(), permit.epoch().value(), token));

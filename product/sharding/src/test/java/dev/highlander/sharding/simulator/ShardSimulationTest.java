@@ -1,4 +1,4 @@
-package dev.highlander.sharding;
+package dev.highlander.sharding.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,13 +8,13 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
-import dev.highlander.sharding.simulator.ShardSimulation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -44,6 +44,16 @@ class ShardSimulationTest {
         assertThat(refused).as("late effects, which only the fence can stop, of " + effects).isPositive();
         assertThat(slowest).as("two leases, one that ends and one in which nobody is sure")
                 .isLessThan(Duration.ofSeconds(20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEASE_FROM_THE_RESPONSE, owns what another owns", "NO_INTERRUPT, works still",
+        "RELEASES_A_BUSY_SLOT, works still"})
+    void theSimulationDetectsAnInjectedBug(Mistake mistake, String violation) throws IOException {
+        ShardSimulation.Result result = ShardSimulation.run(1, config(LoadBalanceStrategy.CONSISTENT_HASH),
+                Duration.ZERO, mistake);
+
+        assertThat(result.violations()).anyMatch(found -> found.contains(violation));
     }
 
     private static ShardConfigSpec config(LoadBalanceStrategy strategy) throws IOException {

@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.highlander.sharding.simulator;
+
+import org.jspecify.annotations.NullMarked;
