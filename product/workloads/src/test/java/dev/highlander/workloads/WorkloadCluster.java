@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.controllers.cronjob.CronJobController;
@@ -48,6 +49,7 @@ import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -93,7 +95,9 @@ final class WorkloadCluster implements AutoCloseable {
     private final TestCluster.Options defaults = TestCluster.Options.defaults();
     private final TestCluster cluster = TestCluster.start(
             new TestCluster.Options(clock, null, defaults.store(), defaults.namespaces(), null, defaults.services()));
-    final KubernetesClient client = new LocalClients(cluster.handler(), SERIALIZATION)
+    /** The requests that fail before they reach the API server. */
+    volatile Predicate<Exchange> failing = _ -> false;
+    final KubernetesClient client = new LocalClients(this::handle, SERIALIZATION)
             .client(new TrustedUser("test-admin", List.of("system:masters", "system:authenticated")));
     final FakeKubelet kubelet = new FakeKubelet(client, clock);
     private final Informers informers = new Informers();
@@ -165,6 +169,13 @@ final class WorkloadCluster implements AutoCloseable {
         assertThat(informers.awaitSync(Duration.ofMinutes(1))).isTrue();
         loops.forEach(ControlLoop::start);
         garbage.start();
+    }
+
+    private void handle(Exchange exchange) throws IOException {
+        if (failing.test(exchange)) {
+            throw new IOException("the test fails this request");
+        }
+        cluster.handler().handle(exchange);
     }
 
     /** Gives every controller this config file. */

@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
  * The objects that say what has run and what is running: the controllers' Jobs, pods and records, and Leases. What users
  * declare is not among them, and stays as the database has it. Pure.
  *
- * @param current the database's state, which lacks the lost changes
- * @param remembered this server's newer state; null if it has none that can be written back
+ * <p>Not a record, because PIT cannot reload one that has an annotated component.
  */
-record WorkloadProgress(View current, @Nullable View remembered) {
+final class WorkloadProgress {
     static final String PODS = "pods";
     static final String JOBS = "jobs.batch";
     static final String LEASES = "leases.coordination.k8s.io";
@@ -33,6 +32,16 @@ record WorkloadProgress(View current, @Nullable View remembered) {
     private static final List<String> COLLECTIONS = List.of(LEASES, "configmaps", RECORDS, "cronjobs.batch", JOBS,
             PODS);
     private static final Range HEARTBEATS = Range.namespace(LEASES, "kube-node-lease");
+
+    /** The database's state, which lacks the lost changes. */
+    private final View current;
+    /** This server's newer state; null if it has none that can be written back. */
+    private final @Nullable View remembered;
+
+    private WorkloadProgress(View current, @Nullable View remembered) {
+        this.current = current;
+        this.remembered = remembered;
+    }
 
     /** A node whose heartbeat is newer in the database has gone on working there, which must not be overwritten. */
     static WorkloadProgress of(View current, @Nullable View known) {

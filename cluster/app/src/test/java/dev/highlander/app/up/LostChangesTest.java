@@ -15,6 +15,8 @@ import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import dev.highlander.controlplane.store.timeline.Root;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.render.Marks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers one and two recover a database whose last changes, from 12:01 on, are lost. It is 12:03:30. */
@@ -35,6 +38,7 @@ class LostChangesTest {
     private static final Key HEARTBEAT = new Key(WorkloadProgress.LEASES, "kube-node-lease", "two");
     private static final Key OLD_POD = new Key(WorkloadProgress.PODS, "default", "old");
     private static final Key JOB = new Key(WorkloadProgress.JOBS, "default", "billing-1");
+    private static final Key USERS_JOB = new Key(WorkloadProgress.JOBS, "default", "by-hand");
     private static final Key SECRET = new Key("secrets", "default", "login");
     private static final Duration TIMEOUT = LostChanges.TIMEOUT;
 
@@ -56,6 +60,7 @@ class LostChangesTest {
         Root standby = database;
         database = database.after(database.event(OLD_POD, null));
         put(SECRET, "{}");
+        put(USERS_JOB, "{}");
         put(JOB, "{'spec': {'backoffLimit': 3, 'template': {'spec': {'restartPolicy': 'Never'}}}, 'status': {'failed': 1}}");
         recordRun("12:01");
         seenByOne = database;
@@ -75,6 +80,7 @@ class LostChangesTest {
         assertThat(lease(LEASE).isFree()).isTrue();
         assertThat(database.get(OLD_POD)).isNull();
         assertThat(database.get(SECRET)).as("what users declare").isNull();
+        assertThat(database.get(USERS_JOB)).isNull();
         assertThat(LossRecord.problem(database, now)).get().asString().contains("no scheduled time");
         assertThat(LossRecord.problem(database, now.plusSeconds(3600))).isEmpty();
     }
@@ -100,7 +106,7 @@ class LostChangesTest {
     void aLossThatIsAcceptedAtAStartGivesUpTheBacklogToo() {
         put(RECORD, "{'spec': {'backlog': {'owed': [{'first': '2027-02-01T00:00:00Z', 'last': '2027-02-02T00:00:00Z',"
                 + " 'count': 2, 'expression': '@daily', 'timeZone': 'UTC'}]}}}");
-        assertThat(recovers(one, new LossRecovery.Loss(seenByOne.revision(), null, Duration.ZERO), 10)).isTrue();
+        acceptLoss();
         assertThat(get(RECORD).at("/spec/backlog")).hasToString("{\"counts\":{\"missed\":2}}");
         assertThat(get(OLD_POD).at("/metadata/annotations").has(StartClaim.IN_DOUBT)).isTrue();
     }
@@ -132,6 +138,78 @@ class LostChangesTest {
         now = now.plusSeconds(60);
         assertThat(recovers(one, seen, TIMEOUT)).isTrue();
         assertThat(cursor()).isEqualTo("2027-03-01T12:04:00Z");
+    }
+
+    @Test
+    void aLateServerThatKnowsMoreThanACompleteRecoveryStartsAnother() {
+        assertThat(recovers(two, seenByOne, Duration.ZERO)).isFalse();
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isTrue();
+        assertThat(cursor()).isEqualTo("2027-03-01T12:01:00Z");
+
+        assertThat(recovers(new LostChanges(() -> "three", () -> now), seenByTwo, Duration.ZERO)).isTrue();
+        assertThat(cursor()).as("12:02 has run").isEqualTo("2027-03-01T12:03:00Z");
+    }
+
+    @Test
+    void theServerThatReportsLastLeavesTheRepairToOneThatKnowsMore() {
+        assertThat(recovers(two, seenByTwo, Duration.ZERO)).isFalse();
+        assertThat(recovers(one, seenByOne, TIMEOUT)).isFalse();
+        assertThat(recovers(two, seenByTwo, TIMEOUT)).isTrue();
+
+        assertThat(cursor()).isEqualTo("2027-03-01T12:02:00Z");
+    }
+
+    @Test
+    void allReportsDoNotMakeARecoveryCompleteIfANodeHasWorkedOn() {
+        put(new Key(WorkloadProgress.LEASES, "kube-node-lease", "one"), "{}");
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();
+        assertThat(recovers(two, seenByTwo, Duration.ZERO)).isTrue();
+
+        assertThat(LossRecord.of(requireNonNull(database.get(LossRecord.KEY))).complete()).isFalse();
+        assertThat(cursor()).isEqualTo("2027-03-01T12:03:00Z");
+    }
+
+    @Test
+    void aRecordWhoseDeletionWasLostStaysAndRepeatsNothing() {
+        Root deleted = seenByTwo.after(seenByTwo.event(RECORD, null));
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();
+        assertThat(recovers(two, deleted, Duration.ZERO)).isTrue();
+
+        assertThat(cursor()).isEqualTo("2027-03-01T12:03:00Z");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Never, 2", "OnFailure, 3"})
+    void aJobInDoubtKeepsTheAttemptThatIsRunning(String restartPolicy, int backoffLimit) {
+        put(JOB, "{'spec': {'backoffLimit': 3, 'template': {'spec': {'restartPolicy': '" + restartPolicy + "'}}},"
+                + " 'status': {'failed': 1, 'uncountedTerminatedPods': {'failed': ['pod']}}}");
+        acceptLoss();
+
+        assertThat(get(JOB).at("/spec/backoffLimit").asInt()).isEqualTo(backoffLimit);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12:03, true", "12:04, false"})
+    void aRetryIsInDoubtOnlyIfItsPauseHasEnded(String pausedUntil, boolean inDoubt) {
+        put(JOB, """
+                {'metadata': {'annotations': {'%s': '%s', '%s': 'uid', 'highlander.plexobject.io/not-before': '2027-03-01T%s:00Z'}},
+                 'spec': {'suspend': true, 'template': {}}}"""
+                .formatted(Marks.ADMITTED, Marks.PENDING, Run.RETRY_OF, pausedUntil));
+        acceptLoss();
+
+        assertThat(get(JOB).toString().contains(StartClaim.IN_DOUBT)).isEqualTo(inDoubt);
+    }
+
+    @Test
+    void aWorkersPodMayStillStart() {
+        put(OLD_POD, "{}", labels(WorkloadKind.PROCESS));
+        acceptLoss();
+
+        assertThat(get(OLD_POD).toString()).doesNotContain(StartClaim.IN_DOUBT);
+    }
+
+    private void acceptLoss() {
+        assertThat(recovers(one, new LossRecovery.Loss(seenByOne.revision(), null, Duration.ZERO), 10)).isTrue();
     }
 
     private boolean recovers(LostChanges server, Root seen, Duration waited) {
@@ -167,11 +245,24 @@ class LostChangesTest {
         return Json.readObject(requireNonNull(database.get(key)).bytes());
     }
 
+    /** {@link AcceptLostChangesTest} has the objects of a real controller. */
     private void put(Key key, String json) {
+        Map<String, String> labels = Map.of();
+        if (key.equals(LEASE) || key.equals(MARKER)) {
+            labels = Map.of(LeaseRecord.LABEL, "true");
+        } else if (List.of(RECORD, JOB, OLD_POD).contains(key)) {
+            labels = labels(WorkloadKind.CRON_JOB);
+        }
+        put(key, json, labels);
+    }
+
+    private static Map<String, String> labels(WorkloadKind kind) {
+        return Map.of(Marks.TENANT, "default", Marks.KIND, kind.type(), Marks.APP, "billing");
+    }
+
+    private void put(Key key, String json, Map<String, String> labels) {
         SplitObject split = SplitObject
                 .encode(Json.readObject(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
-        Map<String, String> labels = Map.of(Marks.TENANT, "default", Marks.KIND, "cronjob", Marks.APP, "billing",
-                LeaseRecord.LABEL, "true");
         database = database.after(database.event(key,
                 new Document(split.head(), split.tail(), new Index("", labels, List.of(), Map.of()))));
     }

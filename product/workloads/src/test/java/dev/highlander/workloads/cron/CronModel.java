@@ -7,6 +7,7 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.Workloads;
+import dev.highlander.workloads.internal.kinds.cron.Backfill;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -22,6 +23,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatusBuilder;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +93,7 @@ final class CronModel {
             case CronAction.Stop(Job job) -> end(suspend(job, true, Marks.STOP_REQUESTED), "Suspended", "");
             case CronAction.Delete(HasMetadata job, String _) -> {
                 jobs.removeIf(each -> each.getMetadata().getUid().equals(job.getMetadata().getUid()));
-                pods.removeIf(pod -> pod.hasOwnerReferenceFor(job));
+                pods.removeIf(pod -> pod.equals(job) || pod.hasOwnerReferenceFor(job));
             }
             case CronAction.Publish(CronJobStatus status) -> cron.setStatus(status);
         }
@@ -108,7 +111,8 @@ final class CronModel {
     /** Gives a Job a running pod. */
     Pod start(Job job) {
         Pod pod = new PodBuilder().withNewMetadata().withName(job.getMetadata().getName() + "-pod")
-                .withNamespace("default").addNewOwnerReference().withUid(job.getMetadata().getUid()).endOwnerReference()
+                .withUid("uid-" + ++uids).withNamespace("default").addNewOwnerReference()
+                .withUid(job.getMetadata().getUid()).endOwnerReference()
                 .endMetadata().withNewSpec().withNodeName("node-3").endSpec().withNewStatus().withPhase("Running")
                 .addNewContainerStatus().withName("main").withNewState().withNewRunning(now.toString()).endState()
                 .endContainerStatus().endStatus().build();
@@ -122,6 +126,32 @@ final class CronModel {
         job.setStatus(new JobStatusBuilder().withFailed(hadPod && condition.equals("Failed") ? 1 : 0)
                 .addNewCondition().withType(condition).withStatus("True").withReason(reason)
                 .withLastTransitionTime(now.toString()).endCondition().build());
+    }
+
+    /** Lets the Job that was admitted last succeed. */
+    void succeed() {
+        end(admitted.getLast(), "Complete", "");
+        settle();
+    }
+
+    /** The scheduled time of each admitted Job, as {@code 12:01}; or {@code manual}. */
+    List<String> admittedTimes() {
+        List<String> times = new ArrayList<>();
+        for (Job job : admitted) {
+            Instant time = new Run(job).scheduledTime();
+            times.add(time == null ? "manual" : LocalTime.ofInstant(time, ZoneOffset.UTC).toString());
+        }
+        return times;
+    }
+
+    /** Orders the runs of past times, as {@code highlander run --from --to} does. */
+    void backfill(String from, String to) {
+        history = history.with(Backfill.of(state(), at(from), at(to), false).backlog());
+        settle();
+    }
+
+    static Instant at(String timeOfDay) {
+        return LocalDate.of(2027, 3, 1).atTime(LocalTime.parse(timeOfDay)).toInstant(ZoneOffset.UTC);
     }
 
     static Container container(Job job) {

@@ -153,7 +153,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
      * A list of thousands of Jobs and pods takes seconds, and other workloads' responses wait behind it. So with many Jobs, an action that
      * starts, ends and deletes no run is decided from the cache.
      */
-    static boolean isCacheEnough(CronAction action, int jobs) {
+    private static boolean isCacheEnough(CronAction action, int jobs) {
         return jobs > MANY_JOBS && (action instanceof CronAction.Miss || action instanceof CronAction.Publish);
     }
 

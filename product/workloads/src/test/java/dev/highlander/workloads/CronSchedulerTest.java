@@ -1,0 +1,72 @@
+package dev.highlander.workloads;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.controlplane.apiserver.http.Exchange;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the scheduler does from its cache alone, which shows while its lists of Jobs fail. */
+@Tag("integration")
+class CronSchedulerTest {
+    @AutoClose
+    private final WorkloadCluster cluster = new WorkloadCluster();
+    private final AtomicInteger failedLists = new AtomicInteger();
+
+    CronSchedulerTest() throws InterruptedException {}
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "500, true"})
+    void theCacheStartsNoRunAndReportsAMissedTimeOnlyIfRunsHavePiledUp(int waiting, boolean reported) {
+        cluster.apply(WorkloadKind.CRON_JOB, "c",
+                "image: app, args: [c], timeZone: UTC, schedule: '1 * * * *', startingDeadlineSeconds: 60");
+        cluster.lead();
+        cluster.until("it is scheduled",
+                () -> !cluster.status("c").nextScheduleTime().isEmpty() && !cluster.all(CronJob.class).isEmpty());
+        CronJob cron = cluster.all(CronJob.class).getFirst();
+        cluster.stopLeader();
+        for (int i = 0; i <= waiting; i++) {
+            cluster.client.resource(Run.manual(cron)).create();
+        }
+
+        cluster.failing = this::failsList;
+        cluster.lead();
+        cluster.until("it has tried to list the Jobs", () -> failedLists.get() > 0);
+        assertThat(cluster.all(Job.class)).allMatch(job -> new Run(job).held());
+
+        cluster.failing = _ -> false;
+        cluster.until("a run is active", () -> !cluster.kubelet.running("c").isEmpty());
+        cluster.stopLeader();
+        cluster.pass(Duration.ofMinutes(3));
+        failedLists.set(0);
+        cluster.failing = this::failsList;
+        cluster.lead();
+        cluster.until("it has reported the time, or tried to list the Jobs", () -> isMissed() || failedLists.get() > 0);
+        assertThat(isMissed()).isEqualTo(reported);
+    }
+
+    private boolean isMissed() {
+        return !cluster.history("cronjob.").schedule().missed().isEmpty();
+    }
+
+    /** Only the list of this workload's Jobs fails, not that of an informer. */
+    private boolean failsList(Exchange request) {
+        boolean fails = request.rawPath().endsWith("/jobs")
+                && URLDecoder.decode(request.rawQuery(), UTF_8).contains(Marks.APP + "=c");
+        if (fails) {
+            failedLists.incrementAndGet();
+        }
+        return fails;
+    }
+}
