@@ -119,6 +119,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <operator-sdk.version>5.2.3</operator-sdk.version>
     <picocli.version>4.7.7</picocli.version>
+    <pitest.version>1.22.1</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <postgresql.version>42.7.14</postgresql.version>
     <prometheus.version>1.9.0</prometheus.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
@@ -958,6 +960,24 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Puts PIT on the tests' class path, for scripts/mutations. -->
+      <id>mutations</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-command-line</artifactId>
+          <version>${pitest.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-junit5-plugin</artifactId>
+          <version>${pitest-junit5.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <profile>
       <!-- A test that -Dtest names runs whatever its tier. -->
