@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Finds the settings of a valid spec that cannot work, or have no effect. {@code validate} and {@code describe} show
@@ -32,6 +33,10 @@ public final class SpecWarnings {
     private static final BigDecimal LEAST_MEMORY = BigDecimal.valueOf(4 << 20);
     private static final BigDecimal ONE_PAGE = BigDecimal.valueOf(1 << 12);
     private static final BigDecimal TOO_MANY_CORES = BigDecimal.valueOf(100);
+
+    /** Also with options or {@code compose} before {@code exec}, but not with a lock inside the container. */
+    private static final Pattern DOCKER_EXEC = Pattern.compile(
+            "\\b(docker|podman)(-compose)?( +(?!run )[^\\s;&|]{1,200}){0,10}? +exec (?![^;&|\\n]{0,500}\\bflock )");
 
     /** A warning about the field with this path below the spec. */
     public record Warning(String field, String message) {
@@ -65,6 +70,10 @@ public final class SpecWarnings {
                     + " work, its background processes are killed, and the defaults are `backoffLimit: 6` and"
                     + " `maxRestarts: 5`; add `failover: true` to keep it a plain process");
         }
+        if (pod.isHostProgram()) {
+            checkDockerExec("command", String.join(" ", pod.command()) + " " + String.join(" ", pod.args()));
+            pod.script().ifPresent(script -> checkDockerExec("script", String.join("\n", script.commands())));
+        }
         checkAmounts("resources", pod.resources());
         pod.guard().flatMap(Guard::resources).ifPresent(amounts -> checkAmounts("guard.resources", amounts));
         for (int i = 0; i < pod.sidecars().size(); i++) {
@@ -74,6 +83,13 @@ public final class SpecWarnings {
             checkContainers("template.spec.initContainers", spec.getInitContainers());
             checkContainers("template.spec.containers", spec.getContainers());
         });
+    }
+
+    private void checkDockerExec(String field, String text) {
+        if (DOCKER_EXEC.matcher(text.replace("\\\n", " ")).find()) {
+            warn(field, "a stop or a timeout ends only the client of `docker exec`, so the next start can overlap its"
+                    + " command; use `docker exec NAME flock -n FILE timeout SECONDS COMMAND`");
+        }
     }
 
     private void checkProcess(ProcessSpec process, boolean limitIsWritten) {

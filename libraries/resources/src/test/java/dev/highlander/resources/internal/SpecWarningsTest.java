@@ -77,6 +77,24 @@ class SpecWarningsTest {
         assertOnly(problems.list(), warning);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", textBlock = """
+            command: [/usr/bin/docker], args: [exec, db, dump]                    => docker exec
+            command: [sh, -c, "cd /app && docker compose -f a.yml exec db dump"]  => docker exec
+            script: {commands: [flock /lock podman exec db dump]}                 => docker exec
+            command: [docker, exec, db, flock, -n, /lock, dump]                   =>
+            command: [docker, run, app, bundle, exec, rake]                       =>
+            command: [sh, -c, "docker ps; exec dump"]                             =>
+            """)
+    void aCommandInAnotherContainerNeedsALockThere(String fields, @Nullable String warning) {
+        Problems problems = new Problems();
+        Value entry = YamlDocument.readAll("file", "{name: a, schedule: '@daily', " + fields + "}", problems)
+                .getFirst();
+
+        assertThat(WorkloadReader.fromConfig(WorkloadKind.CRON_JOB, entry, "entry", "default", problems)).isPresent();
+        assertOnly(problems.list(), warning);
+    }
+
     @Test
     void anyTextIsSplitIntoCommandsWithinIt() {
         List<String> tokens = List.of("$(", "${", "((", ")", "}", "`", "'", "\"", "\\", "<<", "\n", " ", "a", "|", "&",
