@@ -63,7 +63,7 @@ public final class ControllerCommand implements Callable<Integer> {
         Output output = loaded.config().logging().format() == LogFormat.json
                 ? Output.logged()
                 : new Output(spec.commandLine().getOut());
-        loaded.warnings().forEach(warning -> output.line(warning.toString()));
+        loaded.warnings().forEach(warning -> output.warning(warning.toString()));
         Path found = loaded.file().orElse(null);
         return Foreground.run(stop -> run(loaded, () -> options.load(found, storage.given()), output, stop));
     }

@@ -1,5 +1,6 @@
 package dev.highlander.app.lifecycle;
 
+import dev.highlander.app.internal.log.Journal;
 import dev.highlander.console.model.EventView;
 import dev.highlander.cron.internal.TimeZones;
 import java.io.PrintWriter;
@@ -63,15 +64,25 @@ public final class Output {
         }
     }
 
+    /** Prints a line that the journal files as a warning. */
+    public void warning(String text) {
+        line(out == null ? text : Journal.warningPrefix() + text);
+    }
+
     /** Prints a cluster event. */
     public void event(EventView event) {
         if (out == null) {
             return;
         }
         String times = event.count() > 1 ? " (x" + event.count() + ")" : "";
-        line("%s  %-9s %-22s %-38s %s%s".formatted(at(SECONDS, event.at()), event.warning() ? "warning" : "",
+        String text = "%s  %-9s %-22s %-38s %s%s".formatted(at(SECONDS, event.at()), event.warning() ? "warning" : "",
                 event.reason(),
-                event.subject(), Printable.line(event.message()), times));
+                event.subject(), Printable.line(event.message()), times);
+        if (event.warning()) {
+            warning(text);
+        } else {
+            line(text);
+        }
     }
 
     /** Prints a change of leadership, with its time in milliseconds. */

@@ -11,6 +11,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.highlander.app.internal.log.BriefExceptions;
+import dev.highlander.app.internal.log.Journal;
 import java.util.Map;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +48,12 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
         if (System.getProperty(OTHER_CONFIGURATION) != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        PatternLayout layout = new PatternLayout();
+        PatternLayout layout = new PatternLayout() {
+            @Override
+            public String doLayout(ILoggingEvent event) {
+                return Journal.logPrefix(event.getLevel()) + super.doLayout(event);
+            }
+        };
         layout.setContext(context);
         layout.getInstanceConverterMap().put("end", BriefExceptions::new);
         layout.setPattern("%d{HH:mm:ss.SSS} %-5level %-20logger{0} %replace(%msg){'[\\p{Cc}&&[^\\n\\t]]', '?'}%end");
