@@ -55,6 +55,7 @@ reasons:
     InterventionUnreadable: ["its entry in the ConfigMap `highlander-interventions-TENANT` is invalid", "correct or delete the entry that the message names"]
     InvalidSpec: ["the custom resource has an invalid field", "correct the field that the message names"]
     LastRunFailed: ["a cron job's last run did not succeed", "read `highlander describe NAME`. A successful run clears it; `highlander run NAME` starts one"]
+    LimitsIgnored: ["a condition of a host program's pod: its server cannot enforce `memoryLimit` or `cpuLimit`", "run `up` as root with writable cgroups, or remove the limits"]
     MissedSchedule: ["a scheduled time is late or was missed", "`highlander events NAME` says why; [backfill](../controller/workloads.md#backfill) it if it must run"]
     MostNodesSilent: ["`FailoverBlocked`: more than half of the nodes are silent, so no guarded pod is moved. Also an event", "check the network and the control plane. If those nodes are off, taint them `node.kubernetes.io/out-of-service`"]
     Moving: ["it waits for the pods of what it [replaces](../controller/workloads.md#never-two-at-once), as after a rename"]

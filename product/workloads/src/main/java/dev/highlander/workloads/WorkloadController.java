@@ -294,6 +294,11 @@ public final class WorkloadController implements AutoCloseable {
         return workloads().stream().map(context.reports::of).toList();
     }
 
+    /** The status of the removed workloads whose pods are still stopping. */
+    public List<WorkloadReport> stoppingReports() {
+        return context.predecessors.stopping().map(context.reports::of).toList();
+    }
+
     /** The status of the workloads that {@code inject} has guarded, in the order of their keys. The controller only follows their Leases. */
     public List<WorkloadReport> injectedReports() {
         return context.injected.keys().sorted().flatMap(key -> context.injectedReports.of(key).stream()).toList();

@@ -372,6 +372,13 @@ public final class WorkloadOrders {
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
+    private OrderRefusedException noCronJob(WorkloadKey key) {
+        String predecessor = snapshots.readOrBare(key, OptionalLong.empty()).observed().predecessor().get();
+        return new OrderRefusedException(predecessor.isEmpty()
+                ? key + " has no CronJob yet; is there a controller that leads?"
+                : key + " cannot run until it has left " + predecessor + "; try again when that has stopped");
+    }
+
     private CronState runs(WorkloadKey key, RunHistory history) {
         if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
             throw new OrderRefusedException(key
@@ -380,8 +387,7 @@ public final class WorkloadOrders {
         Scope scope = snapshots.scope(key, OptionalLong.empty());
         ApiReader reader = new ApiReader(client);
         CronJob cron = reader.get(CronJob.class, key.namespace(), key.name())
-                .orElseThrow(() -> new OrderRefusedException(
-                        key + " has no CronJob yet; is there a controller that leads?"));
+                .orElseThrow(() -> noCronJob(key));
         if (!scope.owns(cron)) {
             throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
         }

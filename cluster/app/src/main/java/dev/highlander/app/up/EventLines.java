@@ -4,6 +4,7 @@ import dev.highlander.app.controller.RecentEvents;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
@@ -14,6 +15,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -32,6 +34,8 @@ final class EventLines implements WorkloadListener {
     private final InstantSource clock;
     /** Guarded by this: the reasons and messages of warnings that were printed ahead of their events. */
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
+    /** Guarded by this. */
+    private final Set<String> withIgnoredLimits = new HashSet<>();
 
     EventLines(Output output, InstantSource clock) {
         this.clock = clock;
@@ -55,6 +59,7 @@ final class EventLines implements WorkloadListener {
 
                     @Override
                     public void onUpdate(Pod before, Pod pod) {
+                        printIgnoredLimits(pod);
                         printExit(before, pod);
                     }
 
@@ -82,6 +87,15 @@ final class EventLines implements WorkloadListener {
         }
         output.event(warning);
         return true;
+    }
+
+    /** Once for a workload, not for each run. */
+    private synchronized void printIgnoredLimits(Pod pod) {
+        String message = PodNotice.LIMITS_IGNORED.messageOf(pod);
+        String workload = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getLabels().get(Marks.APP);
+        if (!message.isEmpty() && withIgnoredLimits.add(workload)) {
+            output.event(new EventView(clock.instant(), true, "LimitsIgnored", workload, message, 1));
+        }
     }
 
     private void printExit(Pod before, Pod pod) {

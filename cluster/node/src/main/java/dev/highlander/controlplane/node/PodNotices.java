@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Adds each {@link PodNotice} that applies to a pod's status. */
@@ -33,6 +35,14 @@ final class PodNotices {
             PodNotice.CLAIM_NOT_MOUNTED.set(status,
                     runtime.lacks().contains(Lack.MOUNTS) ? unmountedClaim(pod, directories) : "");
         }
+        PodNotice.LIMITS_IGNORED.set(status, ignoredLimits(pod, runtime.lacks()));
+    }
+
+    static String ignoredLimits(Pod pod, Set<Lack> lacks) {
+        return lacks.contains(Lack.LIMITS) && HostProgram.isIn(pod.getSpec())
+                && UnsupportedFeatures.wants(pod, Lack.LIMITS)
+                        ? "memoryLimit and cpuLimit are ignored on this server; run `up` as root with writable cgroups, or remove them"
+                        : "";
     }
 
     private static String remaining(List<Long> pids) {

@@ -40,7 +40,7 @@ final class UnsupportedFeatures {
         return String.join("; ", messages);
     }
 
-    private static boolean wants(Pod pod, Lack lack) {
+    static boolean wants(Pod pod, Lack lack) {
         return switch (lack) {
             case MOUNTS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> hasVolumes(container) || isReadOnly(container));

@@ -16,6 +16,8 @@ import java.util.List;
 public enum PodNotice {
     /** A run's command has exited, and the run waits for the processes that it has started. */
     PROCESSES_REMAIN("ProcessesRemain"),
+    /** A host program has limits of memory or CPU that its node cannot enforce. */
+    LIMITS_IGNORED("LimitsIgnored"),
     /** A container runs without the volume of a claim at its mount path. */
     CLAIM_NOT_MOUNTED("ClaimNotMounted"),
     /** The node may have started the pod; see {@link StartClaim}. */

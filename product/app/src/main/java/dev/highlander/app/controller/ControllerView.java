@@ -80,7 +80,9 @@ public final class ControllerView implements StatusSource, LeaderControl {
         this.clock = clock;
         this.startedAt = clock.instant();
         this.reports = new SharedListing<>(() -> Stream
-                .concat(controller.workloads().reports().stream(), controller.workloads().injectedReports().stream())
+                .of(controller.workloads().reports(), controller.workloads().injectedReports(),
+                        controller.workloads().stoppingReports())
+                .flatMap(List::stream)
                 .toList(), clock);
     }
 
@@ -214,9 +216,15 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     @Override
     public List<WorkloadStatusView> workloads(String name) {
-        return views(Stream.concat(controller.workloads().reports(name).stream(),
+        List<WorkloadReport> named = Stream.concat(controller.workloads().reports(name).stream(),
                 controller.workloads().injectedReports().stream().filter(report -> report.key().name().equals(name)))
-                .toList());
+                .toList();
+        // A workload that moves to another namespace does not make its name ambiguous.
+        if (named.isEmpty()) {
+            named = controller.workloads().stoppingReports().stream().filter(report -> report.key().name().equals(name))
+                    .toList();
+        }
+        return views(named);
     }
 
     @Override

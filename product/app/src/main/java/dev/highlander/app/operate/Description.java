@@ -65,6 +65,9 @@ final class Description {
             field("API outage", protection(detail.path("details")));
         }
         guard(detail.path("details"));
+        if (detail.path("details").has("note")) {
+            field("Note", detail.at("/details/note").asText());
+        }
         detail.path("warnings").forEach(warning -> field("Warning", warning.asText()));
         field("Times in", ZoneId.systemDefault().getId());
         if (detail.hasNonNull("lastExit")) {

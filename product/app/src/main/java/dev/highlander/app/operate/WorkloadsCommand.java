@@ -157,7 +157,8 @@ public final class WorkloadsCommand extends ConsoleCommand {
             cells.add(workload.path("origin").asText());
             cells.add(workload.path("lastError").asText().replace('\n', ' '));
         } else {
-            cells.add(workload.path("healthy").asBoolean() ? "" : workload.path("lastError").asText());
+            String error = workload.path("healthy").asBoolean() ? "" : workload.path("lastError").asText();
+            cells.add(error.isEmpty() ? details.path("note").asText() : error);
         }
         return cells;
     }

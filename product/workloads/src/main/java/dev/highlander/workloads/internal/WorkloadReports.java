@@ -1,5 +1,8 @@
 package dev.highlander.workloads.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -12,11 +15,13 @@ import dev.highlander.workloads.internal.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.internal.pipeline.status.GuardedStatus;
 import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -34,16 +39,31 @@ public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, Wa
         Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
         KindStrategy strategy = KindStrategies.of(key);
         Plan plan = Planner.plan(snapshot, strategy);
+        Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
+        String note = note(snapshot, plan);
+        if (!note.isEmpty()) {
+            details.put("note", note);
+        }
         if (storedOnly) {
             WorkloadStatus stored = UnknownStatus.orStored(snapshot.resource(), snapshot.now());
-            Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
             details.remove("successDueTime");
             details.compute("nextScheduleTime",
                     (_, _) -> stored.nextScheduleTime().isEmpty() ? null : stored.nextScheduleTime());
             return statuses.report(snapshot, () -> stored, details, _ -> stored);
         }
         return statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
-                strategy.details(snapshot, plan), status -> withGuard(snapshot, status));
+                details, status -> withGuard(snapshot, status));
+    }
+
+    /** What a user should know, although it is no error. */
+    private static String note(Snapshot snapshot, Plan plan) {
+        if (plan.reason() == Reason.Moving || plan.reason() == Reason.Ending) {
+            return plan.message();
+        }
+        // Only the newest pod counts, because a cron job keeps those of earlier specs.
+        return snapshot.observed().pods().stream()
+                .max(Comparator.comparing(pod -> requireNonNullElse(pod.getMetadata().getCreationTimestamp(), "")))
+                .map(PodNotice.LIMITS_IGNORED::messageOf).orElse("");
     }
 
     /** A standby has no other status of the guard than the watch's for an entry of the config file, whose status is not stored. */

@@ -118,6 +118,16 @@ public final class Predecessors {
         }
     }
 
+    /** The workloads that nothing declares any more, and whose pods are still stopping. */
+    public Stream<WorkloadKey> stopping() {
+        return leaving.stream()
+                .filter(key -> !desiredStates.configuredKeys().contains(key) && cache.resource(key).isEmpty())
+                .filter(key -> cache.podsOf(key).stream()
+                        .anyMatch(pod -> cache.hasOwnTenantLabel(pod) && pod.isMarkedForDeletion()
+                                && !new PodFacts(pod).ended()))
+                .filter(desiredStates::removed).sorted();
+    }
+
     /** The number of the latest edit. */
     public synchronized long edit() {
         return edit;
@@ -145,7 +155,7 @@ public final class Predecessors {
                         .filter(other -> desiredStates.of(other) instanceof DesiredState.Absent).findFirst())
                 .map(other -> other.kind() == key.kind() && other.name().equals(key.name())
                         ? "namespace " + other.namespace()
-                        : "its old name " + other.namespace() + "/" + other.name()
+                        : "what may be its old name, " + other.namespace() + "/" + other.name()
                                 + (other.kind() == key.kind() ? "" : " (a " + other.kind() + ")"))
                 .orElse("");
     }
