@@ -68,6 +68,13 @@ class UpMistakesTest {
         return text;
     }
 
+    @ParameterizedTest
+    @CsvSource({"--inherit-env, --nodes", "--print-output, --nodes", "--inherit-env, --controllers"})
+    void anOptionForHostProgramsIsRefusedWithSeparateProcesses(String option, String processes) {
+        assertThat(refusedInALine("--ephemeral", option, processes, "2")).startsWith(option)
+                .contains("leave out " + processes);
+    }
+
     @Test
     void aDataDirectoryInUseIsNamedWithItsUser() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));

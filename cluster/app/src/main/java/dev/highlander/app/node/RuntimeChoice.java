@@ -1,5 +1,6 @@
 package dev.highlander.app.node;
 
+import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.internal.LogRetention;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import java.util.List;
@@ -11,8 +12,14 @@ import java.util.Optional;
  *
  * @param podRange the pod CIDR of the process runtime; empty for the host network
  * @param logs the limits for the logs of host programs; its type is no API
+ * @param host what host programs share with this process; its type is no API
  */
-public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs) {
+public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs, HostOptions host) {
+    /** With host programs that share nothing. */
+    public RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs) {
+        this(kind, podRange, logs, HostOptions.NONE);
+    }
+
     /** With the default limits for logs. */
     public RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange) {
         this(kind, podRange, LogRetention.DEFAULT);

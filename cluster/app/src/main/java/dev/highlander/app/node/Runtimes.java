@@ -1,6 +1,7 @@
 package dev.highlander.app.node;
 
 import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
@@ -66,7 +67,7 @@ public final class Runtimes {
         if (before.isPresent() && before.get() != kind) {
             end(before.get());
         }
-        ContainerRuntime runtime = start(kind, wanted.podRange());
+        ContainerRuntime runtime = start(kind, wanted);
         runtime.logArchive().ifPresent(archive -> archive.start(wanted.logs()));
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(RUNTIME_FILE), name(kind) + "\n", StandardCharsets.US_ASCII);
@@ -94,10 +95,10 @@ public final class Runtimes {
         return RuntimeKind.PROCESS;
     }
 
-    private ContainerRuntime start(RuntimeKind kind, Optional<AddressRange> podRange)
+    private ContainerRuntime start(RuntimeKind kind, RuntimeChoice settings)
             throws IOException, InterruptedException {
         return switch (kind) {
-            case PROCESS, AUTO -> processes(podRange);
+            case PROCESS, AUTO -> processes(settings.podRange(), settings.host());
             case SIMULATED -> new SimulatedRuntime(clock);
             case DOCKER -> {
                 Path engine = engine().orElseThrow(() -> new UserError(
@@ -119,7 +120,7 @@ public final class Runtimes {
                             + directory.resolve(RUNTIME_FILE)
                             + " if none of them can still run");
         }
-        try (ContainerRuntime runtime = start(old, Optional.empty())) {
+        try (ContainerRuntime runtime = start(old, RuntimeChoice.of(old))) {
             for (ObservedPod pod : runtime.list()) {
                 log.info("stopping pod {}/{}: its node no longer uses runtime {}", pod.record().namespace(),
                         pod.record().name(), name(old));
@@ -146,11 +147,12 @@ public final class Runtimes {
         return kind.name().toLowerCase(Locale.ROOT);
     }
 
-    private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
+    private ContainerRuntime processes(Optional<AddressRange> podRange, HostOptions host)
+            throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
         SpawnHelper.pin();
         GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()));
-        return ProcessRuntime.open(directory, clock, podRange, dataDirectory());
+        return ProcessRuntime.open(directory, clock, podRange, dataDirectory(), host);
     }
 
     /** The outermost data directory that contains the node's, recognized by its lock file. */

@@ -116,6 +116,9 @@ public final class UpCommand implements Callable<Integer> {
     LogRetentionOptions logs = new LogRetentionOptions();
 
     @Mixin
+    HostProgramOptions hostPrograms = new HostProgramOptions();
+
+    @Mixin
     ServiceRangeOption serviceRange = new ServiceRangeOption();
 
     @Mixin
@@ -142,6 +145,7 @@ public final class UpCommand implements Callable<Integer> {
         if (nodes > 0 && noClusterPorts) {
             throw new UserError("--no-cluster-ports is for the node in this process; leave out --nodes " + nodes);
         }
+        hostPrograms.check(nodes, controllers);
         Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
         if (shared.isPresent() && (ephemeral || controllers > 1)) {
             throw new UserError(ephemeral
@@ -186,15 +190,21 @@ public final class UpCommand implements Callable<Integer> {
             defaults.put("--prune", "false");
         }
         LoadedConfig loaded = loadAtStart(defaults);
-        Output output = new Output(spec.commandLine().getOut());
-        loaded.warnings().forEach(warning -> output.line(warning.toString()));
+        RuntimeChoice withLogs = logs.applyTo(runtime == null && isNewWithHostPrograms(loaded)
+                ? podRange.choose(RuntimeKind.PROCESS, services)
+                : requested, nodes > 0);
+        RuntimeChoice containers = hostPrograms.applyTo(withLogs,
+                shared.isPresent() || loaded.config().storageType() == StorageType.DATABASE);
+        Output output = new Output(hostPrograms.messages(spec.commandLine().getOut()));
+        loaded.warnings().forEach(warning -> output.warning(warning.toString()));
+        if (ProcessHandle.current().pid() == 1) {
+            output.warning("warning: up is PID 1, and does not reap orphaned processes, so zombies will collect;"
+                    + " start the container with `docker run --init`, or `init: true` in Compose");
+        }
         if (defaults.containsKey("--prune") && !loaded.config().prune()) {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
-        RuntimeChoice containers = logs.applyTo(runtime == null && isNewWithHostPrograms(loaded)
-                ? podRange.choose(RuntimeKind.PROCESS, services)
-                : requested, nodes > 0);
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());
@@ -217,18 +227,20 @@ public final class UpCommand implements Callable<Integer> {
                         ? DataDirectory.temporary()
                         : take(directory(), quickstartOnly)) {
                     Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
-                    LoadedConfig chosen = withToken ? loadAtStart(flags) : loaded;
+                    LoadedConfig chosen = hostPrograms.withholdVariablesOf(withToken ? loadAtStart(flags) : loaded);
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
                                     sharedStore.replaceKeys, endpoint,
                                     noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),
                             group, output)) {
-                        running.follow(chosen, () -> options.load(configFile(), flags));
+                        running.follow(chosen,
+                                () -> hostPrograms.withholdVariablesOf(options.load(configFile(), flags)));
                         serve(running, stop);
                     }
                 }
             } finally {
                 output.release(() -> {});
+                hostPrograms.close();
             }
         });
     }

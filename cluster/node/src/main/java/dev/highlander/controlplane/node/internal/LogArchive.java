@@ -79,6 +79,12 @@ public final class LogArchive implements AutoCloseable {
                 .map(workload -> workload.resolve(folder));
     }
 
+    /** {@code NAMESPACE/NAME} of the workload to which an attempt's folder belongs. */
+    public static String workloadName(Path attempt) {
+        int depth = attempt.getNameCount();
+        return attempt.getName(depth - 4) + "/" + attempt.getName(depth - 2);
+    }
+
     /** A workload's folder; empty if a name is invalid, so that none leads elsewhere. */
     public Optional<Path> workload(String namespace, String kind, String name) {
         if (!Stream.of(namespace, kind, name).allMatch(NAME.asMatchPredicate())) {

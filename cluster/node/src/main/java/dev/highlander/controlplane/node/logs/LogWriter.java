@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ public final class LogWriter implements AutoCloseable {
     private final @Nullable LongConsumer archive;
     private Instant lastWritten;
     private boolean dropping;
+    private @Nullable Consumer<String> copy;
     private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
     private @Nullable FileChannel channel;
     private Cursor cursor;
@@ -121,6 +123,11 @@ public final class LogWriter implements AutoCloseable {
         return cursor.error();
     }
 
+    /** Also passes the text of each further entry to a listener. */
+    public void copyTo(Consumer<String> listener) {
+        copy = listener;
+    }
+
     /** Buffers one entry until {@link #commit}. */
     public void add(Instant time, boolean error, boolean whole, byte[] text, int from, int length) {
         if (error != headError || whole != headWhole || !time.equals(headTime)) {
@@ -132,6 +139,9 @@ public final class LogWriter implements AutoCloseable {
         gathered.writeBytes(head);
         gathered.write(text, from, length);
         gathered.write('\n');
+        if (copy != null) {
+            copy.accept(new String(text, from, length, StandardCharsets.UTF_8));
+        }
     }
 
     /**

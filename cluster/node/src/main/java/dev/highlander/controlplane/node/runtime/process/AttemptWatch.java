@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ final class AttemptWatch implements AutoCloseable {
     private final WatchService service;
     private final Supervision supervision;
     private final LongConsumer archiveGrowth;
+    private final Optional<Consumer<String>> printer;
     private final Map<Attempt, Watched> live = new ConcurrentHashMap<>();
     private final Map<WatchKey, Watched> byKey = new ConcurrentHashMap<>();
     private final Thread thread;
@@ -45,8 +47,10 @@ final class AttemptWatch implements AutoCloseable {
     private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned,
             AtomicBoolean settling) {}
 
-    AttemptWatch(WatchService service, Supervision supervision, LongConsumer archiveGrowth) {
+    AttemptWatch(WatchService service, Supervision supervision, LongConsumer archiveGrowth,
+            Optional<Consumer<String>> printer) {
         this.archiveGrowth = archiveGrowth;
+        this.printer = printer;
         this.service = service;
         this.supervision = supervision;
         this.thread = Thread.ofPlatform().name("node-process-watch").daemon().unstarted(this::run);
@@ -64,7 +68,7 @@ final class AttemptWatch implements AutoCloseable {
         }
         WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
                 StandardWatchEventKinds.ENTRY_MODIFY);
-        Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth), key,
+        Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth, printer), key,
                 new AtomicBoolean(),
                 new AtomicBoolean());
         live.put(directory.attempt(), watched);

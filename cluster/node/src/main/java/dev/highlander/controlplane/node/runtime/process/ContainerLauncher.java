@@ -17,14 +17,17 @@ final class ContainerLauncher {
     private static final String RELAY = ShellResource.read("relay.sh");
 
     private final Machine machine;
+    private final LaunchResolver resolver;
     private final PodDirectories directories;
     private final PodNetworkNamespaces networks;
     private final TokenMountPoint tokenMountPoint = new TokenMountPoint(TokenMountPoint.PATH);
     private final Optional<HiddenDirectory> hidden;
 
-    ContainerLauncher(Machine machine, PodDirectories directories, Optional<HiddenDirectory> hidden) {
+    ContainerLauncher(Machine machine, LaunchResolver resolver, PodDirectories directories,
+            Optional<HiddenDirectory> hidden) {
         this.hidden = hidden;
         this.machine = machine;
+        this.resolver = resolver;
         this.directories = directories;
         this.networks = new PodNetworkNamespaces(directories.folders());
     }
@@ -35,7 +38,7 @@ final class ContainerLauncher {
         draft.create("relay", RELAY);
         draft.create("init", INIT);
         try {
-            prepareResolved(new LaunchResolver(machine).resolve(launch), draft, directory);
+            prepareResolved(resolver.resolve(launch), draft, directory);
         } catch (LaunchFailure e) {
             draft.create("launch", LaunchScript.failing(String.valueOf(e.getMessage())));
         }

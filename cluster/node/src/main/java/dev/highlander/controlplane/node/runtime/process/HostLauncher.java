@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * <p>A program with a lease runs below the guard's gate. The gate stays root, and gets nothing of the program's
  * variables or directory: the script applies those after the gate has started it, and after the change of user.
  */
-record HostLauncher(Machine machine) {
+record HostLauncher(Machine machine, LaunchResolver resolver) {
     private static final String SCRIPT = ShellResource.read("host-program.sh");
     /** Tells the gate's wrapper where a network probe goes. */
     private static final String POD_IP = "HIGHLANDER_POD_IP";
@@ -38,7 +38,7 @@ record HostLauncher(Machine machine) {
         draft.create("host", mode.name());
         Launch launch;
         try {
-            launch = new LaunchResolver(machine).resolve(asked);
+            launch = resolver.resolve(asked);
         } catch (LaunchFailure e) {
             draft.create("problem", String.valueOf(e.getMessage()));
             return;

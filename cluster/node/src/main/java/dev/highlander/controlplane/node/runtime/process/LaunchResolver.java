@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Completes a launch with what only this machine knows: its account's groups and home, and a host program's variables. */
-record LaunchResolver(Machine machine) {
+record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) {
     private static final Logger log = LoggerFactory.getLogger(LaunchResolver.class);
     /** Debian's place, and systemd's. */
     private static final List<Path> LOCALE_FILES = List.of(Path.of("/etc/default/locale"), Path.of("/etc/locale.conf"));
@@ -92,6 +93,7 @@ record LaunchResolver(Machine machine) {
             throws LaunchFailure, IOException, InterruptedException {
         Map<String, String> variables = locale();
         variables.put("PATH", Machine.PATH);
+        variables.putAll(inherited.get());
         variables.put("SHELL", "/bin/sh");
         variables.put("USER", account.name());
         variables.put("LOGNAME", account.name());

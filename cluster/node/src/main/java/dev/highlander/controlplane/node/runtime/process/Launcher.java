@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.runtime.Execution;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Mount;
@@ -44,9 +45,13 @@ final class Launcher {
     private final ContainerLauncher containers;
 
     Launcher(Machine machine, PodDirectories directories, Optional<HiddenDirectory> hidden) {
+        this(machine, new LaunchResolver(machine, HostOptions.NONE.inherited()), directories, hidden);
+    }
+
+    Launcher(Machine machine, LaunchResolver resolver, PodDirectories directories, Optional<HiddenDirectory> hidden) {
         this.directories = directories;
-        this.hostPrograms = new HostLauncher(machine);
-        this.containers = new ContainerLauncher(machine, directories, hidden);
+        this.hostPrograms = new HostLauncher(machine, resolver);
+        this.containers = new ContainerLauncher(machine, resolver, directories, hidden);
     }
 
     /** Creates the attempt's directory under a temporary name and renames it, so that it is always complete. */

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LineCutter;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogWriter;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ final class OutputCollector implements LogSource {
     private final AttemptDirectory directory;
     private final Optional<Path> archiveFolder;
     private final LongConsumer archiveGrowth;
+    private final Optional<Consumer<String>> printer;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     /** All guarded by {@code lock}. */
@@ -63,9 +66,11 @@ final class OutputCollector implements LogSource {
     /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
     private record Deferred(long errorEnd, long outputEnd) {}
 
-    OutputCollector(AttemptDirectory directory, LongConsumer archiveGrowth) throws IOException {
+    OutputCollector(AttemptDirectory directory, LongConsumer archiveGrowth, Optional<Consumer<String>> printer)
+            throws IOException {
         this.archiveFolder = directory.archiveFolder();
         this.archiveGrowth = archiveGrowth;
+        this.printer = printer;
         this.directory = directory;
         this.output = new RawFile(directory.file("stdout"), false);
         this.error = new RawFile(directory.file("stderr"), true);
@@ -306,6 +311,10 @@ final class OutputCollector implements LogSource {
             writer = archiveFolder.isPresent()
                     ? LogWriter.archived(archiveFolder.get(), own, archiveGrowth)
                     : new LogWriter(own);
+            if (archiveFolder.isPresent() && printer.isPresent()) {
+                String prefix = LogArchive.workloadName(archiveFolder.get()) + " | ";
+                writer.copyTo(line -> printer.get().accept(prefix + line));
+            }
             output.offset = writer.output();
             error.offset = writer.error();
             output.reclaimed = output.offset;

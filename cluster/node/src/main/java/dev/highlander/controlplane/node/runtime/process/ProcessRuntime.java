@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.internal.GuardContainers;
+import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
@@ -77,7 +78,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
     private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange,
-            Optional<Path> hidden) throws IOException {
+            Optional<Path> hidden, HostOptions host) throws IOException {
         this.machine = machine;
         this.clock = clock;
         this.directories = new PodDirectories(directory);
@@ -86,8 +87,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
         this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
-                archive::grew);
-        this.launcher = new Launcher(machine, directories,
+                archive::grew, host.printer());
+        this.launcher = new Launcher(machine, new LaunchResolver(machine, host.inherited()), directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
         this.podRange = podRange;
@@ -114,7 +115,8 @@ public final class ProcessRuntime implements ContainerRuntime {
      */
     public static ProcessRuntime open(Path directory, InstantSource clock, AddressRange podRange)
             throws IOException, InterruptedException {
-        return begin(new ProcessRuntime(directory, Machine.detect(), clock, Optional.of(podRange), Optional.empty()));
+        return begin(new ProcessRuntime(directory, Machine.detect(), clock, Optional.of(podRange), Optional.empty(),
+                HostOptions.NONE));
     }
 
     /**
@@ -125,13 +127,21 @@ public final class ProcessRuntime implements ContainerRuntime {
      */
     public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden)
             throws IOException, InterruptedException {
+        return open(directory, clock, podRange, hidden, HostOptions.NONE);
+    }
+
+    /** The same with options for host programs, whose type is no API. */
+    public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden,
+            HostOptions host) throws IOException, InterruptedException {
         return begin(
-                new ProcessRuntime(directory, Machine.detect(), clock, podRange, Optional.of(hidden.toRealPath())));
+                new ProcessRuntime(directory, Machine.detect(), clock, podRange, Optional.of(hidden.toRealPath()),
+                        host));
     }
 
     static ProcessRuntime open(Path directory, InstantSource clock, Machine machine)
             throws IOException, InterruptedException {
-        return begin(new ProcessRuntime(directory, machine, clock, Optional.empty(), Optional.empty()));
+        return begin(
+                new ProcessRuntime(directory, machine, clock, Optional.empty(), Optional.empty(), HostOptions.NONE));
     }
 
     /**
@@ -351,7 +361,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             return Optional.empty();
         }
         OutputCollector running = watch.collector(attempt).orElse(null);
-        return Optional.of(running != null ? running : new OutputCollector(directory, archive::grew));
+        return Optional.of(running != null ? running : new OutputCollector(directory, archive::grew, Optional.empty()));
     }
 
     @Override

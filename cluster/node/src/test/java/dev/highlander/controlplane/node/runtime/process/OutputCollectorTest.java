@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,7 +25,7 @@ class OutputCollectorTest {
     OutputCollectorTest(@TempDir Path folder) throws IOException {
         this.folder = folder;
         this.collector = new OutputCollector(new AttemptDirectory(new Attempt(new PodUid("pod"), "main", 0), folder),
-                _ -> {});
+                _ -> {}, Optional.empty());
     }
 
     @Test
