@@ -63,6 +63,30 @@ class ClaimRulesTest {
         assertThat(StartClaims.refusal(create("Job", StartClaim.IN_DOUBT), work)).isPresent();
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # asked, restarted, spawned, fault, given back
+            true,  false, false, disk full, true
+            false, false, false, disk full, false
+            true,  true,  false, disk full, false
+            true,  false, true,  disk full, false
+            true,  false, false, '',        false
+            """)
+    void aClaimIsGivenBackOnlyIfItsProgramCannotHaveRun(boolean asked, boolean restarted, boolean spawned, String fault, boolean givenBack) {
+        Pod pod = StartClaims.claim(create("Job", StartClaim.FAILOVER), work, reports).orElseThrow();
+        if (asked) {
+            pod.getMetadata().getAnnotations().put(StartClaim.GIVE_BACK, "true");
+        }
+        PodState process = restarted ? new PodState() : work;
+        process.programSpawned = spawned;
+        process.machineFault = fault;
+
+        assertThat(StartClaims.giveBack(pod, process, reports)).isEqualTo(givenBack);
+        Pod stored = client.resource(pod).get();
+        assertThat(StartClaim.isMade(stored)).isEqualTo(!givenBack);
+        assertThat(StartClaims.giveBack(stored, new PodState(), reports)).as("for the next process").isEqualTo(givenBack);
+    }
+
     private Pod create(String owner, String annotation) {
         return client.resource(NodeFixture.pod("", "true").editMetadata().withName(null).withGenerateName("pod-")
                 .addToAnnotations(annotation, "*").addNewOwnerReference().withApiVersion("v1").withKind(owner)
