@@ -119,6 +119,7 @@ final class Schema {
                 return;
             }
             LeaseDatabase.bound(connection, LONGEST_MIGRATION);
+            TimelineRow.deleteIfLeasesAreDropped(connection, database);
             int count = MIGRATIONS.apply(connection, database.schema());
             if (!isComplete(connection)) {
                 count = migrateAgain(connection);

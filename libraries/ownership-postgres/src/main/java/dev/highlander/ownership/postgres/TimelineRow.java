@@ -46,6 +46,18 @@ record TimelineRow(long timeline, long id, boolean recordsLoss, Duration age) {
         }
     }
 
+    /** Call it before the tables are created, so that the loss of {@code leader_locks} alone is noticed too. */
+    static void deleteIfLeasesAreDropped(Connection connection, LeaseDatabase database) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("""
+                    do $$ begin
+                        if to_regclass('%1$s') is null and to_regclass('%2$s') is not null then
+                            delete from %2$s where key like '#timeline-%%';
+                        end if;
+                    end $$""".formatted(database.qualified("leader_locks"), database.qualified("leader_epochs")));
+        }
+    }
+
     /** An SQL condition that holds once this row is deleted or replaced. */
     String isGone(LeaseDatabase database) {
         return "(not exists (select" + from(database, timeline) + " and " + ID + " = " + id + "))";

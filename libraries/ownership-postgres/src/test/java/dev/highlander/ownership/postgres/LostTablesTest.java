@@ -28,7 +28,7 @@ class LostTablesTest {
     private final String database = server.database();
 
     @ParameterizedTest
-    @ValueSource(strings = {TRUNCATE, DROP_TABLES, DROP_SCHEMA})
+    @ValueSource(strings = {TRUNCATE, DROP_TABLES, DROP_SCHEMA, "drop table leader_locks"})
     void aLossIsRecordedOnceAndAllWaitFromThen(String loss) {
         installLongAgo();
         try (PostgresLeaseStore first = open(true); PostgresLeaseStore second = open(true)) {
