@@ -84,6 +84,28 @@ class RunAttemptTest {
         assertThat(run(bob, NOON.plusSeconds(2))).isEqualTo(RunOutcome.RAN);
     }
 
+    @Test
+    void anAbandonedRunIsRepeatedOnlyOnRequest() {
+        release(decide(attempt(ann, NOON)));
+
+        assertThat(decide(bob.runAttempt("job", NOON, OptionalInt.empty())).outcome()).isEqualTo(RunOutcome.ALREADY_STARTED);
+        assertThat(run(bob, NOON)).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
+    void aTimeIsNotUsedUpUnderALeaseThatWasLostMeanwhile() {
+        LeaseName job = LeaseName.of("job");
+        failing = request -> request instanceof LeaseRequest.Read && data.read(job).toCompletableFuture().join().epoch().isAfter(Epoch.NONE);
+        CompletableFuture<RunAttempt.Decision> decision = attempt(ann, NOON).start();
+        time.pass(Duration.ofSeconds(1));
+        data.advance(job, new Epoch(5));
+        time.pass(TTL.dividedBy(2));
+        failing = request -> false;
+        time.pass(TTL);
+
+        assertThat(requireNonNull(decision.resultNow().lock()).ownership().isHeld()).isTrue();
+    }
+
     private RunOutcome run(LeaseManager process, Instant scheduled) {
         RunAttempt attempt = attempt(process, scheduled);
         RunAttempt.Decision decision = decide(attempt);
@@ -111,7 +133,9 @@ class RunAttemptTest {
 
     private LeaseManager open(String name) {
         return LeaseManager.over(new Store(), time).as(name).with(config -> config.ttl(TTL))
-                .within(context -> context.withRandom(new SplittableRandom(1)).withListenerExecutor(task -> time.after(Duration.ZERO, task))).open();
+                .within(context -> context.withRandom(new SplittableRandom(1))
+                        .withListenerExecutor(task -> time.after(Duration.ZERO, task)))
+                .open();
     }
 
     private final class Store implements LeaseStore {

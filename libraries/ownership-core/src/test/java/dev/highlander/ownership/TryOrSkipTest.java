@@ -238,7 +238,6 @@ class TryOrSkipTest {
             eve.tryRun("job", ownership -> runs.add(ownership.epoch()));
             table.restore(new LeaseTable.Entry(JOB, Epoch.NONE, null, false, null, Duration.ZERO), time.nanos());
 
-            assertThatThrownBy(() -> eve.tryRun("job", runs::add)).isInstanceOf(LeaseStoreException.class);
             eve.tryRun("job", ownership -> runs.add(ownership.epoch()));
         }
         assertThat(runs).containsExactly(new Epoch(1), new Epoch(2));

@@ -170,6 +170,16 @@ class LostChangesTest {
     }
 
     @Test
+    void aServerThatStartsDuringARepairLeavesItToTheWriter() {
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();
+        assertThat(recovers(two, new LossRecovery.Loss(seenByTwo.revision(), seenByTwo, Duration.ZERO), 2)).isFalse();
+        assertThat(recovers(one, new LossRecovery.Loss(seenByOne.revision(), null, Duration.ZERO), 10)).isFalse();
+
+        assertThat(recovers(two, seenByTwo, Duration.ZERO)).isTrue();
+        assertThat(cursor()).isEqualTo("2027-03-01T12:02:00Z");
+    }
+
+    @Test
     void aRecordWhoseDeletionWasLostStaysAndRepeatsNothing() {
         Root deleted = seenByTwo.after(seenByTwo.event(RECORD, null));
         assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();

@@ -72,7 +72,8 @@ class ClaimRulesTest {
             true,  false, true,  disk full, false
             true,  false, false, '',        false
             """)
-    void aClaimIsGivenBackOnlyIfItsProgramCannotHaveRun(boolean asked, boolean restarted, boolean spawned, String fault, boolean givenBack) {
+    void aClaimIsGivenBackOnlyIfItsProgramCannotHaveRun(boolean asked, boolean restarted, boolean spawned, String fault,
+            boolean givenBack) {
         Pod pod = StartClaims.claim(create("Job", StartClaim.FAILOVER), work, reports).orElseThrow();
         if (asked) {
             pod.getMetadata().getAnnotations().put(StartClaim.GIVE_BACK, "true");
@@ -84,7 +85,8 @@ class ClaimRulesTest {
         assertThat(StartClaims.giveBack(pod, process, reports)).isEqualTo(givenBack);
         Pod stored = client.resource(pod).get();
         assertThat(StartClaim.isMade(stored)).isEqualTo(!givenBack);
-        assertThat(StartClaims.giveBack(stored, new PodState(), reports)).as("for the next process").isEqualTo(givenBack);
+        assertThat(StartClaims.giveBack(stored, new PodState(), reports)).as("for the next process")
+                .isEqualTo(givenBack);
     }
 
     private Pod create(String owner, String annotation) {

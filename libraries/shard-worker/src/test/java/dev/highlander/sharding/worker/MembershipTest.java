@@ -57,7 +57,8 @@ class MembershipTest {
         /** Gives the shard to another process. The worker gets no watch event. */
         void replaceHolder() {
             put(present.with(
-                    new ShardInstanceSpec("a", "keys", 9, "other", null, List.of(LOW, HIGH), List.of(), List.of())));
+                    new ShardInstanceSpec("a", "keys", 9, "other", null, List.of(LOW),
+                            List.of(new Leaving("b", 9, "", List.of(HIGH))), List.of())));
             done.clear();
         }
 
@@ -322,5 +323,31 @@ class MembershipTest {
 
         assertThat(membership.sayGoodbye()).isTrue();
         assertThat(done).isEmpty();
+    }
+
+    @Test
+    void aReplacedWorkerNeitherRenewsNorMovesTheStateOfItsSuccessor() {
+        owning();
+        inherited = SlotSet.NONE;
+        time.pass(Duration.ofSeconds(30));
+        store.replaceHolder();
+        membership.take(store.present);
+        membership.turn();
+        assertThat(tenure.enter(0)).isEmpty();
+        assertThat(done).containsExactly("follows 0");
+
+        membership.turn();
+        assertThat(inherited).isEqualTo(SlotSet.NONE);
+    }
+
+    @Test
+    void anOverdueHeartbeatGoesBeforeTheStateIsSaved() {
+        owning();
+        time.pass(Duration.ofSeconds(30));
+        leave();
+        membership.turn();
+        membership.turn();
+
+        assertThat(done).startsWith("reports 1", "gives up 8192");
     }
 }

@@ -92,7 +92,7 @@ class AgentTest {
     void aProgramIsKilledAtOnceOnlyIfItHasASuccessor(boolean reachable, String claim, boolean killed) {
         start();
         lease.reachable = reachable;
-        lease.vouchedFor = LEASE;
+        lease.vouchedFor = reachable ? Duration.ZERO : LEASE;
         lease.claim = claim;
         pass(RENEWAL.multipliedBy(2));
 
@@ -189,6 +189,18 @@ class AgentTest {
         assertThat(gate.grants).isEmpty();
     }
 
+    @Test
+    void aCompletionIsRecordedAlthoughItsGateWasReplacedDuringAnOutage() {
+        start();
+        lease.reachable = false;
+        report(State.COMPLETED, Liveness.UNKNOWN);
+        lease.reachable = true;
+        gate.id = "second";
+        report(State.WAITING, Liveness.ALIVE);
+
+        assertThat(lease.releases).containsExactly(Outcome.COMPLETED);
+    }
+
     private void start() {
         report(State.WAITING, Liveness.ALIVE);
         assertThat(gate.grants).singleElement().matches(grant -> grant.epoch() == EPOCH && !grant.stop());
@@ -196,7 +208,8 @@ class AgentTest {
     }
 
     private void report(State state, Liveness liveness, Flag... flags) {
-        gate.status = Optional.of(new GateStatus(gate.id, state, state == State.WAITING ? 0 : EPOCH, gateClock(), Set.of(flags), liveness));
+        gate.status = Optional.of(new GateStatus(gate.id, state, state == State.WAITING ? 0 : EPOCH, gateClock(),
+                Set.of(flags), liveness));
         agent.step();
     }
 

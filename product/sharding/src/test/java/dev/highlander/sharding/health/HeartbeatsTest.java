@@ -16,6 +16,8 @@ class HeartbeatsTest {
     private static final Duration LEASE = Duration.ofSeconds(30);
 
     private final Heartbeats heartbeats = new Heartbeats();
+    private String appointed = "token";
+    private Duration configured = LEASE;
     /** Close to overflow, so only differences may be compared. */
     private long now = Long.MAX_VALUE - 1;
 
@@ -60,16 +62,37 @@ class HeartbeatsTest {
         assertThat(steady.suspicion(9900 + 1_000_000)).isFinite();
     }
 
+    @Test
+    void aWorkerKeepsTheLeaseThatItReportedWhenTheConfigIsShortened() {
+        configured = Duration.ofSeconds(5);
+        assertThat(judge(1)).isEqualTo(Health.ALIVE);
+        pass(LEASE.minusMillis(1));
+        assertThat(judge(1)).isIn(Health.ALIVE, Health.SUSPECT);
+    }
+
+    @Test
+    void aNewHolderInheritsNeitherTheSilenceNorTheLeaseOfItsPredecessor() {
+        configured = LEASE.multipliedBy(2);
+        for (String holder : List.of("second", "third")) {
+            appointed = holder;
+            assertThat(judge(1)).isEqualTo(Health.ALIVE);
+            pass(LEASE);
+            assertThat(judge(2)).isEqualTo(Health.ALIVE);
+            pass(LEASE);
+            assertThat(judge(2)).isEqualTo(Health.LAPSED);
+        }
+    }
+
     private void pass(Duration some) {
         now += some.toNanos();
     }
 
     private Health judge(long beat) {
-        ShardInstanceSpec spec = new ShardInstanceSpec("s", "c", 1, "token", null, List.of(), List.of(), List.of());
+        ShardInstanceSpec spec = new ShardInstanceSpec("s", "c", 1, appointed, null, List.of(), List.of(), List.of());
         WorkerProcess holder = new WorkerProcess("token", "", "", "", State.Acting);
         ShardInstanceStatus status = new ShardInstanceStatus(ShardPhase.Running, 1, holder, null, beat,
                 LEASE.toMillis(),
                 null, 0, 1, 0, 0, List.of(), 0, 0, List.of(), List.of());
-        return heartbeats.judge("s", spec, status, LEASE, now);
+        return heartbeats.judge("s", spec, status, configured, now);
     }
 }

@@ -114,12 +114,15 @@ class OrchestratorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ALIVE, Acting, pod-x, a", "SUSPECT, Stopping, pod-x, a", "LAPSED, Acting, pod-x, new", "GONE, Acting, pod-x, new",
+    @CsvSource({"ALIVE, Acting, pod-x, a", "SUSPECT, Stopping, pod-x, a", "LAPSED, Acting, pod-x, new",
+        "GONE, Acting, pod-x, new",
         "ALIVE, Ended, pod-x, new", "ALIVE, Acting, pod-a, new"})
-    void aHolderIsReplacedOnlyWhenItHasCertainlyStopped(Health health, State state, String candidatesPod, String holder) {
+    void aHolderIsReplacedOnlyWhenItHasCertainlyStopped(Health health, State state, String candidatesPod,
+            String holder) {
         a.assign(ALL);
         a.health = health;
-        a.status.putAll(Map.of("holder", process("a", "pod-a", state), "candidate", process("new", candidatesPod, State.Acting)));
+        a.status.putAll(Map.of("holder", process("a", "pod-a", state), "candidate",
+                process("new", candidatesPod, State.Acting)));
         turn();
 
         assertThat(a.spec.holder()).isEqualTo(holder);
@@ -168,7 +171,8 @@ class OrchestratorTest {
                 shards.stream().map(Stored::view).toList(), unownedAreFree, Instant.EPOCH));
         for (Turn.Write write : turn.writes()) {
             assertThat(write.spec().epoch()).isGreaterThan(lastEpoch);
-            shards.stream().filter(shard -> shard.spec.shardId().equals(write.shard())).forEach(shard -> shard.spec = write.spec());
+            shards.stream().filter(shard -> shard.spec.shardId().equals(write.shard()))
+                    .forEach(shard -> shard.spec = write.spec());
         }
         assertThat(a.owned().and(b.owned())).as("slots with two owners").isEqualTo(SlotSet.NONE);
         return !turn.writes().isEmpty();
@@ -192,7 +196,8 @@ class OrchestratorTest {
         }
 
         void assign(List<HashRange> ranges, Leaving... leaving) {
-            spec = new ShardInstanceSpec(spec.shardId(), "keys", EPOCH, spec.holder(), null, ranges, List.of(leaving), List.of());
+            spec = new ShardInstanceSpec(spec.shardId(), "keys", EPOCH, spec.holder(), null, ranges, List.of(leaving),
+                    List.of());
         }
 
         void leave(long since) {

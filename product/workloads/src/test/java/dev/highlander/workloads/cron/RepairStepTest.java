@@ -150,6 +150,30 @@ class RepairStepTest {
         assertThat(model.pods).hasSize(podsLeft);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', BackoffLimitExceeded", "', retryDelay: 1m', DeadlineExceeded"})
+    void aRunThatKubernetesHasGivenUpGetsNoOtherJob(String delay, String reason) {
+        model.succeed();
+        model.edit("schedule: '2 * * * *', image: app" + delay);
+        model.settle();
+        model.passMinutes(1);
+        model.end(model.admitted.getLast(), "Failed", reason);
+        model.passMinutes(5);
+
+        assertThat(model.admittedTimes()).containsExactly("12:01", "12:02");
+    }
+
+    @Test
+    void anEvictedManualRunIsRetriedToo() {
+        model.succeed();
+        model.create(Run.manual(model.cron));
+        model.settle();
+        recordAttempt(model.admitted.getLast(), RunResult.Interrupted);
+        model.succeed();
+
+        assertThat(model.admittedTimes()).containsExactly("12:01", "manual", "manual");
+    }
+
     private boolean hasSucceeded(Instant time) {
         return model.state().recordedSuccesses().contains(time);
     }

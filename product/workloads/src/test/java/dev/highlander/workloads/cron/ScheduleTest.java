@@ -189,6 +189,29 @@ class ScheduleTest {
         assertThat(model.misses).isEmpty();
     }
 
+    @Test
+    void aRunThatIsCaughtUpDoesNotMakeTheNextTimeMissed() {
+        settleAt("12:03");
+        model.succeed();
+        model.succeed();
+
+        assertThat(model.admittedTimes()).containsExactly("12:01", "12:02", "12:03");
+    }
+
+    @Test
+    void theLimitOnActiveRunsLosesNoTimeOfAJobThatCatchesUp() {
+        model.edit("schedule: '* * * * *', concurrencyPolicy: Allow, catchUpPolicy: All");
+        for (int i = 0; i < 26; i++) {
+            model.create(Run.manual(model.cron));
+        }
+        model.passMinutes(1);
+        assertThat(model.admitted).hasSize(25);
+
+        model.succeed();
+        model.succeed();
+        assertThat(model.admittedTimes()).endsWith("12:01");
+    }
+
     private void settleAt(String timeOfDay) {
         model.now = CronModel.at(timeOfDay);
         model.settle();

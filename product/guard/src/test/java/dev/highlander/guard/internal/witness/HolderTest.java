@@ -32,6 +32,7 @@ class HolderTest {
     private String saved = "";
     private Set<Witness> vouching = Set.of(A, B, C);
     private Duration responseTime = Duration.ZERO;
+    private Duration tolerance = TOLERANCE;
     private long writes;
     private Holder holder = start();
 
@@ -75,7 +76,8 @@ class HolderTest {
         LeaseRecord written = write(A);
         Duration elapsed = TOLERANCE.multipliedBy(94).dividedBy(100);
         time.pass(elapsed);
-        assertThat(elapsed.plus(holder.extend(GATE).duration())).isLessThan(written.duration().multipliedBy(98).dividedBy(100));
+        assertThat(elapsed.plus(holder.extend(GATE).duration()))
+                .isLessThan(written.duration().multipliedBy(98).dividedBy(100));
 
         time.pass(TOLERANCE.minus(elapsed));
         assertThat(extendsWith(A)).isFalse();
@@ -125,7 +127,8 @@ class HolderTest {
 
         assertThat(List.of(held(4, 1), restored(held(5, 1)), LeaseRecord.placeholder(9, LEASE, Instant.EPOCH)))
                 .allMatch(record -> holder.isForgottenBy(record, GATE));
-        assertThat(List.of(held(6, 1), free(held(6, 1)).with(Field.CLAIM, ""))).noneMatch(record -> holder.isForgottenBy(record, GATE));
+        assertThat(List.of(held(6, 1), free(held(6, 1)).with(Field.CLAIM, "")))
+                .noneMatch(record -> holder.isForgottenBy(record, GATE));
     }
 
     @ParameterizedTest
@@ -147,6 +150,17 @@ class HolderTest {
 
         time.pass(Duration.ofMillis(1));
         assertThat(holder.isSilent()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aShortToleranceNeitherShortensTheLeaseNorAllowsHeartbeats(int leases) throws IOException {
+        tolerance = LEASE.multipliedBy(leases);
+        holder = start();
+        LeaseRecord written = write(A);
+
+        assertThat(written.duration()).isEqualTo(LEASE);
+        assertThat(holder.heartbeat(new WitnessedLease(written))).isFalse();
     }
 
     private LeaseRecord propose(Witness... witnesses) throws IOException {
@@ -185,6 +199,7 @@ class HolderTest {
                 saved = text;
             }
         };
-        return new Holder(new WitnessSettings("default", "lease", "pod", LEASE, TOLERANCE), network, memory, () -> "key", time);
+        return new Holder(new WitnessSettings("default", "lease", "pod", LEASE, tolerance), network, memory,
+                () -> "key", time);
     }
 }

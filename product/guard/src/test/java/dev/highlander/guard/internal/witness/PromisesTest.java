@@ -54,6 +54,7 @@ class PromisesTest {
         assertThat(ask(Kind.VOUCH, 10)).contains(true);
         observe(held(5, 11, A));
         observe(held(4, 12, A));
+        observe(new LeaseRecord("1", held(4, 9, A).fields(), "recreated"));
 
         assertThat(ask(Kind.CLEAR, 11)).contains(false);
     }
@@ -150,6 +151,7 @@ class PromisesTest {
     }
 
     private Optional<Boolean> release(String proof) {
-        return promises.respond(new Request(Kind.RELEASE, World.NAME, "key-5", A.place(), "", version(10), 0, 0, proof));
+        return promises
+                .respond(new Request(Kind.RELEASE, World.NAME, "key-5", A.place(), "", version(10), 0, 0, proof));
     }
 }

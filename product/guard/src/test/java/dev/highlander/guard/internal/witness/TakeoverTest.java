@@ -88,7 +88,8 @@ class TakeoverTest {
     }
 
     static Stream<LeaseRecord> forgetful() {
-        return Stream.of(held(4, 10, B), held(4, 11, B), held(5, 9, B), free(held(4, 1)), restored(HELD), restored(free(HELD)),
+        return Stream.of(held(4, 10, B), held(4, 11, B), held(5, 9, B), free(held(4, 1)), restored(HELD),
+                restored(free(HELD)),
                 LeaseRecord.placeholder(9, LEASE, Instant.EPOCH));
     }
 
@@ -106,7 +107,8 @@ class TakeoverTest {
         marker = Optional.of(LeaseRecord.fresh().lasting(TOLERANCE));
         LeaseRecord placeholder = LeaseRecord.placeholder(9, LEASE, Instant.EPOCH);
 
-        assertThat(takeover.placeholder(placeholder, marker()).duration()).as("for agents without witnesses").isEqualTo(TOLERANCE);
+        assertThat(takeover.placeholder(placeholder, marker()).duration()).as("for agents without witnesses")
+                .isEqualTo(TOLERANCE);
         assertWaitsForTheTolerance(placeholder);
     }
 
@@ -141,6 +143,14 @@ class TakeoverTest {
         assertThat(mayTake(free(HELD))).isTrue();
         assertThat(mayTake(held(6, 11, A))).isFalse();
         assertThat(mayTake(held(6, 12))).isTrue();
+    }
+
+    @Test
+    void aRestoredCopyDoesNotCountAsARenewalThatWasFollowed() throws IOException {
+        vetoed = true;
+
+        assertThat(mayTake(held(5, 10))).isFalse();
+        assertThat(mayTake(restored(held(6, 11)))).isFalse();
     }
 
     private void assertWaitsForTheTolerance(LeaseRecord record) throws IOException {

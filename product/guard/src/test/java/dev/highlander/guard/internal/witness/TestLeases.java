@@ -20,7 +20,8 @@ final class TestLeases {
     static LeaseRecord held(long epoch, long second, Witness... witnesses) {
         LeaseRecord plain = new LeaseRecord("1", Map.of(Field.HOLDER, "pod", Field.CLAIM, "gate-" + epoch,
                 Field.EPOCH, Long.toString(epoch), Field.RENEWED, Instant.ofEpochSecond(second).toString()), "uid");
-        return new WitnessedLease(plain).with(new Terms("gate-" + epoch, World.LEASE, "key-" + epoch), List.of(witnesses),
+        return new WitnessedLease(plain).with(new Terms("gate-" + epoch, World.LEASE, "key-" + epoch),
+                List.of(witnesses),
                 witnesses.length == 0 ? World.LEASE : World.TOLERANCE);
     }
 
