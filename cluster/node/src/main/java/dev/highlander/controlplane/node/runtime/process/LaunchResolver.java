@@ -1,11 +1,13 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +49,7 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
         Program program = launch.program();
         Map<String, String> variables = new LinkedHashMap<>(Map.of("HOME", account.home()));
         if (launch.host().isPresent()) {
-            variables.putAll(hostVariables(launch.host().get(), account, runAs));
+            variables.putAll(hostVariables(launch.host().get(), inheritedBy(launch), account, runAs));
         }
         variables.putAll(program.environment());
         variables.keySet().removeAll(HostProgram.VARIABLES);
@@ -89,11 +91,19 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
                 wanted.noNewPrivileges());
     }
 
-    private Map<String, String> hostVariables(HostProgram host, Account account, RunAs runAs)
+    /** The guard's own processes get nothing of the app's, such as its {@code PATH}. */
+    private Map<String, String> inheritedBy(Launch launch) {
+        boolean isGuard = GuardContainers.isOnHost(launch, SharedAgent.AGENT)
+                || GuardContainers.isOnHost(launch, SharedAgent.INSTALLER);
+        return isGuard ? Map.of() : inherited.get();
+    }
+
+    private Map<String, String> hostVariables(HostProgram host, Map<String, String> ofNode, Account account,
+            RunAs runAs)
             throws LaunchFailure, IOException, InterruptedException {
         Map<String, String> variables = locale();
         variables.put("PATH", Machine.PATH);
-        variables.putAll(inherited.get());
+        variables.putAll(ofNode);
         variables.put("SHELL", "/bin/sh");
         variables.put("USER", account.name());
         variables.put("LOGNAME", account.name());
