@@ -88,14 +88,16 @@ class RunAttemptTest {
     void anAbandonedRunIsRepeatedOnlyOnRequest() {
         release(decide(attempt(ann, NOON)));
 
-        assertThat(decide(bob.runAttempt("job", NOON, OptionalInt.empty())).outcome()).isEqualTo(RunOutcome.ALREADY_STARTED);
+        assertThat(decide(bob.runAttempt("job", NOON, OptionalInt.empty())).outcome())
+                .isEqualTo(RunOutcome.ALREADY_STARTED);
         assertThat(run(bob, NOON)).isEqualTo(RunOutcome.RAN);
     }
 
     @Test
     void aTimeIsNotUsedUpUnderALeaseThatWasLostMeanwhile() {
         LeaseName job = LeaseName.of("job");
-        failing = request -> request instanceof LeaseRequest.Read && data.read(job).toCompletableFuture().join().epoch().isAfter(Epoch.NONE);
+        failing = request -> request instanceof LeaseRequest.Read
+                && data.read(job).toCompletableFuture().join().epoch().isAfter(Epoch.NONE);
         CompletableFuture<RunAttempt.Decision> decision = attempt(ann, NOON).start();
         time.pass(Duration.ofSeconds(1));
         data.advance(job, new Epoch(5));

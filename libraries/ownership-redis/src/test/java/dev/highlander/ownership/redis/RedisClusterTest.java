@@ -13,6 +13,8 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreContract;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.RedisServer;
+import io.lettuce.core.ScanArgs;
+import io.lettuce.core.ScanIterator;
 import io.lettuce.core.cluster.SlotHash;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,8 +100,10 @@ class RedisClusterTest extends LeaseStoreContract {
         // A lease is still held in the millisecond of its expiry.
         long millis = duration.toMillis() + 1;
         nodes.subList(0, 3).forEach(node -> node.raw(raw -> {
-            raw.keys("{test/*}:epoch").forEach(companion -> raw.hincrby(companion, "until", -millis));
-            raw.keys("test/*").forEach(key -> raw.pexpire(key, raw.pttl(key) - millis));
+            ScanIterator.scan(raw, ScanArgs.Builder.matches("{test/*}:epoch")).stream().distinct()
+                    .forEach(companion -> raw.hincrby(companion, "until", -millis));
+            ScanIterator.scan(raw, ScanArgs.Builder.matches("test/*")).stream().distinct()
+                    .forEach(key -> raw.pexpire(key, raw.pttl(key) - millis));
             return true;
         }));
     }

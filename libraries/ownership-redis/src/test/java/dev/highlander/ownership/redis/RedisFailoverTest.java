@@ -12,6 +12,8 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.ScanArgs;
+import io.lettuce.core.ScanIterator;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.StatusOutput;
@@ -175,7 +177,8 @@ class RedisFailoverTest {
                     .until(() -> Waiting.getOrThrow(store.acquire(lease, bob, TTL)), Objects::nonNull))
                     .isInstanceOf(LeaseAnswer.Held.class);
         }
-        second.raw(raw -> raw.pexpire(raw.keys("highlander-failover:*").getFirst(), Duration.ofDays(3649)));
+        second.raw(raw -> raw.pexpire(ScanIterator.scan(raw, ScanArgs.Builder.matches("highlander-failover:*")).next(),
+                Duration.ofDays(3649)));
         try (RedisLeaseStore later = RedisLeaseStore.open(RedisLeaseStoreConfig.of(second.uri()), time)) {
             awaitGranted(later);
         }
