@@ -76,6 +76,15 @@ class LateInputsTest {
     }
 
     @Test
+    void aFenceThatRespondsAfterTheDeadlineLetsNobodyAct() {
+        HolderId holder = acquire(1);
+        now = core.deadline();
+        raise(holder);
+
+        assertThat(core.leaseStands()).isFalse();
+    }
+
+    @Test
     void aHandOverWaitsForItsOwnWorkAndNotForAnEarlierOwnerships() {
         HolderId earlier = acquire(1);
         loseLease();
