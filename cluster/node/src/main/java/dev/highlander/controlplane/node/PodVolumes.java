@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.env.PodFields;
-import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.controlplane.node.plan.Obstacle;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.ownership.internal.ExponentialBackoff;

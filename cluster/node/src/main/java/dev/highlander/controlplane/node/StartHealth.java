@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node;
 
-import dev.highlander.controlplane.node.internal.MachineFaults;
+import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.reconcile.internal.StartProblem;
 import java.io.File;
 import java.io.IOException;

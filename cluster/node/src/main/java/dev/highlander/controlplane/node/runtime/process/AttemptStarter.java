@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.internal.MachineFaults;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

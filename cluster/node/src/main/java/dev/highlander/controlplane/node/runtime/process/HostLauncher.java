@@ -1,8 +1,8 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;

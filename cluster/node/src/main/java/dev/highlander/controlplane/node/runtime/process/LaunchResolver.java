@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.File;

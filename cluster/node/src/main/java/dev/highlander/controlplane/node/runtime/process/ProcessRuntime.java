@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.internal.GuardContainers;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
@@ -22,6 +21,7 @@ import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
+import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.io.InputStream;

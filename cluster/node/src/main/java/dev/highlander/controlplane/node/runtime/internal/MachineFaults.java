@@ -1,4 +1,4 @@
-package dev.highlander.controlplane.node.internal;
+package dev.highlander.controlplane.node.runtime.internal;
 
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import java.io.IOException;
