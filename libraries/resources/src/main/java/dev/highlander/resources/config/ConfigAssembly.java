@@ -1,7 +1,6 @@
 package dev.highlander.resources.config;
 
 import dev.highlander.resources.NodeLossPolicy;
-import dev.highlander.resources.Workload;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.document.Problem;
@@ -47,7 +46,7 @@ final class ConfigAssembly {
     }
 
     /** The configuration; nothing if a setting is wrong. Workloads are read even then, so that their faults are found too. */
-    Optional<HighlanderConfig> assemble(boolean workloadsComplete) {
+    Optional<HighlanderConfig> assemble(WorkloadSections workloads, boolean workloadsComplete) {
         warnOfUnknownVariables();
         String namespace = read(Setting.NAMESPACE, "default", formatted(Format.NAME), Format.NAME.expected());
         StorageType storage = read(Setting.STORAGE_TYPE, StorageType.REDIS, choice(StorageType.values()),
@@ -73,7 +72,7 @@ final class ConfigAssembly {
                         read(Setting.LOG_LEVEL, LogLevel.info, choice(LogLevel.values()), expected(LogLevel.values())),
                         read(Setting.LOG_FORMAT, LogFormat.text, choice(LogFormat.values()),
                                 expected(LogFormat.values()))),
-                leader(storage), metrics(), workloads(namespace), workloadsComplete,
+                leader(storage), metrics(), workloads.read(namespace), workloadsComplete,
                 read(Setting.PRUNE, true, ConfigAssembly::flag, "expected true or false"),
                 read(Setting.ALL_NAMESPACES, false, ConfigAssembly::flag, "expected true or false"),
                 remainsFollower(storage), guard(), file.notifications());
@@ -264,10 +263,6 @@ final class ConfigAssembly {
         return new HighlanderConfig.Metrics(
                 readOptional(Setting.METRICS_PORT, text -> Ports.parse(text, 0), "expected a port from 0 to 65535"),
                 read(Setting.METRICS_PATH, "/metrics", formatted(Format.URL_PATH), Format.URL_PATH.expected()));
-    }
-
-    private List<Workload> workloads(String namespace) {
-        return file.workloads().map(lists -> new WorkloadLists(namespace, problems).read(lists)).orElse(List.of());
     }
 
     /** What a source says of a setting, and where. */

@@ -5,12 +5,19 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
+import dev.highlander.resources.internal.config.ConfigFiles;
+import dev.highlander.resources.internal.config.Digests;
+import dev.highlander.resources.internal.config.IncludeFolder;
+import dev.highlander.resources.internal.config.IncludeSource;
+import dev.highlander.resources.internal.config.WriteAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads a controller's configuration from its sources. */
@@ -25,10 +32,19 @@ public final class ConfigReader {
      * @throws InvalidConfigException with every problem, if there is one
      */
     public static LoadedConfig load(ConfigSources sources) throws InvalidConfigException {
+        return load(sources, new IncludeFolder(sources.locate().orElse(ConfigSources.DEFAULT_FILE)));
+    }
+
+    /**
+     * Like {@link #load(ConfigSources)}, with another source of included files. That parameter's type is no API.
+     *
+     * @throws InvalidConfigException with every problem, if there is one
+     */
+    public static LoadedConfig load(ConfigSources sources, IncludeSource includes) throws InvalidConfigException {
         Problems problems = new Problems();
         Optional<Path> file = sources.locate();
         Optional<byte[]> content = file.flatMap(path -> content(path, problems));
-        return assemble(file.map(Path::toString), content, file, sources, problems);
+        return assemble(file.map(Path::toString), content, file, sources, includes, problems);
     }
 
     /**
@@ -39,7 +55,20 @@ public final class ConfigReader {
      */
     public static LoadedConfig read(String name, String text, ConfigSources sources) throws InvalidConfigException {
         return assemble(Optional.of(name), Optional.of(text.getBytes(StandardCharsets.UTF_8)), Optional.empty(),
-                sources, new Problems());
+                sources, (folder, at, problems) -> new IncludeFolder(Path.of(name)).read(folder, at, problems),
+                new Problems());
+    }
+
+    /** Returns the problems that a file has by itself, if it is to be included. */
+    public static List<Problem> checkIncluded(Path file) {
+        Problems problems = new Problems();
+        text(file, problems).ifPresent(text -> new WorkloadSections(problems).addIncluded(Map.of(file, text)));
+        try {
+            boolean ignored = WriteAccess.check(file, problems);
+        } catch (IOException e) {
+            problems.add(Problem.missing(Location.of(file.toString()), "", "its permissions cannot be read: " + e));
+        }
+        return problems.list();
     }
 
     /** Returns a digest of a file's content, or empty unless it is a readable regular file. */
@@ -57,22 +86,35 @@ public final class ConfigReader {
     }
 
     private static LoadedConfig assemble(Optional<String> name, Optional<byte[]> bytes, Optional<Path> file,
-            ConfigSources sources, Problems problems) throws InvalidConfigException {
-        Optional<Value> document = bytes
-                .flatMap(read -> YamlDocument.read(name.orElseThrow(), YamlDocument.text(read), problems));
+            ConfigSources sources, IncludeSource includes, Problems problems) throws InvalidConfigException {
+        String text = bytes.map(YamlDocument::text).orElse("");
+        Optional<Value> document = name.flatMap(source -> YamlDocument.read(source, text, problems));
         FileContent content = FileContent.of(document, problems);
         Optional<Truncation> truncation = name.flatMap(source -> Truncation.in(source, document));
-        Optional<HighlanderConfig> config = new ConfigAssembly(content, sources, problems)
-                .assemble(name.isPresent() && truncation.isEmpty());
+        Optional<Path> folder = document.flatMap(top -> IncludeSource.folderOf(top, problems));
+        Map<Path, String> included = folder.isEmpty()
+                ? Map.of()
+                : includes.read(folder.get(), document.orElseThrow().member(IncludeSource.KEY).orElseThrow().at(),
+                        problems);
+        WorkloadSections sections = new WorkloadSections(problems);
+        name.ifPresent(source -> sections.addMain(source, text, content.workloads()));
+        sections.addIncluded(included);
+
+        // A file that includes others needs no `workloads` of its own.
+        boolean complete = name.isPresent()
+                && (truncation.isEmpty() || (folder.isPresent() && truncation.get().problem().path().isEmpty()));
+        Optional<HighlanderConfig> config = new ConfigAssembly(content, sources, problems).assemble(sections, complete);
         if (config.isEmpty() || problems.hasErrors()) {
             throw new InvalidConfigException(problems.list());
         }
         name.ifPresent(source -> NotificationSection.checkNames(config.get(), Location.of(source), problems));
         // A file of settings only is usual where all workloads are custom resources.
         truncation.map(Truncation::problem).filter(sign -> !sign.path().isEmpty()).ifPresent(sign -> problems.add(
-                Problem.warning(sign.at(), sign.path(), sign.expected() + ". Until then no workload is removed")));
+                Problem.warning(sign.at(), sign.path(), sign.expected()
+                        + ". Until then no workload is removed, and a reload that would remove one is rejected")));
         return new LoadedConfig(config.get(), file, problems.list(), bytes.map(Digests::of).orElse(""),
-                content.workloads().map(Digests::ofWorkloads).orElse(LoadedConfig.NO_WORKLOADS), truncation);
+                content.workloads().isPresent() || folder.isPresent() ? sections.digest() : LoadedConfig.NO_WORKLOADS,
+                truncation, new ConfigFiles(sections.files(), folder, included));
     }
 
     private static Optional<byte[]> content(Path file, Problems problems) {

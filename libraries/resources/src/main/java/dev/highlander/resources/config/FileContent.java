@@ -4,6 +4,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
+import dev.highlander.resources.internal.config.IncludeSource;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.resources.schema.Spans;
@@ -54,7 +55,7 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
             } else if (member.getKey().equals(SPANNER)) {
                 // Unused unless storageType chooses it, which is an error of its own.
                 Optional<Value.Mapping> ignored = mapping(SPANNER, member.getValue().value(), problems);
-            } else if (!member.getKey().startsWith("x-")) {
+            } else if (!member.getKey().startsWith("x-") && !member.getKey().equals(IncludeSource.KEY)) {
                 setting("", member.getKey(), member.getValue(), settings, problems);
             }
         }
@@ -84,7 +85,9 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
         } else {
             List<String> all = Stream
                     .concat(names(group),
-                            group.isEmpty() ? Stream.of("workloads", NotificationSection.KEY) : Stream.empty())
+                            group.isEmpty()
+                                    ? Stream.of("workloads", NotificationSection.KEY, IncludeSource.KEY)
+                                    : Stream.empty())
                     .toList();
             Problem unknown = Binder.unknownName(member.nameAt(), path, name, all);
             boolean mayHoldAnchors = group.isEmpty() && unknown.hint().isEmpty()
@@ -127,7 +130,7 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
         return typed.map(Object::toString).orElse(scalar.text());
     }
 
-    private static Optional<Value.Mapping> mapping(String path, Value value, Problems problems) {
+    static Optional<Value.Mapping> mapping(String path, Value value, Problems problems) {
         if (value instanceof Value.Mapping mapping) {
             return Optional.of(mapping);
         }

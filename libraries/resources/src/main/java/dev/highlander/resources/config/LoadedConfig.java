@@ -1,6 +1,7 @@
 package dev.highlander.resources.config;
 
 import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.internal.config.ConfigFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +15,18 @@ import java.util.Optional;
  * @param workloadsDigest a digest that is equal for all files that list the same workloads; {@link #NO_WORKLOADS}
  *     without a {@code workloads} section
  * @param truncation the reason why the file looks truncated, if it does
+ * @param files the file and those that it includes; its type is no API
  */
 public record LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings, String fileDigest,
-        String workloadsDigest, Optional<Truncation> truncation) {
+        String workloadsDigest, Optional<Truncation> truncation, ConfigFiles files) {
     /** The workloads digest of a configuration without a {@code workloads} section. */
     public static final String NO_WORKLOADS = "none";
+
+    /** Creates an instance without the details of each file. */
+    public LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings, String fileDigest,
+            String workloadsDigest, Optional<Truncation> truncation) {
+        this(config, file, warnings, fileDigest, workloadsDigest, truncation, ConfigFiles.NONE);
+    }
 
     /** Creates an instance without digests, for a caller that does not have the file's content. */
     public LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings) {

@@ -182,7 +182,7 @@ class ConfigReaderTest {
                 "c.yaml:12:63: workloads.processes[0].resources.memoryLimit: found `64MB`, expected a quantity such as `250m`, `0.5`, `64Mi` or `1Gi`",
                 "c.yaml:11:22: workloads.processes[0].restartPolicy: found `onfailure`, expected one of Always, OnFailure, Never; did you mean `OnFailure`?",
                 "c.yaml:10:31: workloads.processes[0].terminationGracePeriod: found `30`, expected a duration such as `30s`, `5m` or `1h30m`",
-                "c.yaml:15:7: workloads.processes[2].name: found `ok`, expected each name once in a namespace, but workloads.processes[1] has it already",
+                "c.yaml:15:7: workloads.processes[2].name: found `ok`, expected each name once in a namespace, but workloads.processes[1] has it already, at c.yaml:13:7",
                 "c.yaml:18:43: workloads.cronJobs[0].schedule: found `61 * * * *`, the minute `61` is invalid; expected 0 to 59, `*`, or lists, ranges and steps such as `1,3`, `1-5` and `*/2`");
     }
 

@@ -1,19 +1,24 @@
-package dev.highlander.resources.config;
+package dev.highlander.resources.internal.config;
 
 import dev.highlander.resources.document.Value;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Short SHA-256 digests of a config file and of its workloads. */
-final class Digests {
+public final class Digests {
     private Digests() {}
 
-    static String of(byte[] content) {
+    public static String of(String text) {
+        return of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static String of(byte[] content) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, 8);
         } catch (NoSuchAlgorithmException e) {
@@ -25,13 +30,13 @@ final class Digests {
      * Independent of comments, layout, anchors, empty lists and the order of keys and workloads. It is taken of the document rather than
      * of the specs, so that controllers of different versions agree on it.
      */
-    static String ofWorkloads(Value.Mapping lists) {
-        String text = lists.members().entrySet().stream()
+    public static String ofWorkloads(List<Value.Mapping> sections) {
+        String text = sections.stream().flatMap(lists -> lists.members().entrySet().stream())
                 .flatMap(list -> list.getValue().value() instanceof Value.Sequence entries
                         ? entries.items().stream().map(entry -> list.getKey() + canonical(entry))
                         : Stream.empty())
                 .sorted().collect(Collectors.joining());
-        return of(text.getBytes(StandardCharsets.UTF_8));
+        return of(text);
     }
 
     private static String canonical(Value value) {
