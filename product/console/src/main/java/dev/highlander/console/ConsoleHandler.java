@@ -131,6 +131,8 @@ final class ConsoleHandler extends Handler.Abstract {
             sendBlocking(request, response, callback, query -> workloads.runs(path, query));
         } else if (WorkloadRoutes.isTimeline(path)) {
             sendBlocking(request, response, callback, query -> workloads.timeline(path, query));
+        } else if (WorkloadRoutes.isRollout(path)) {
+            sendBlocking(request, response, callback, query -> workloads.rollout(path, query));
         } else if (WorkloadRoutes.isOutage(path)) {
             sendBlocking(request, response, callback, query -> workloads.outage(path, query));
         } else if (path.equals("/api/node-loss")) {

@@ -13,6 +13,7 @@ import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.ControllerContext.Access;
 import dev.highlander.workloads.internal.LeaderTerm;
+import dev.highlander.workloads.internal.RolloutRules;
 import dev.highlander.workloads.internal.guard.failover.lease.ControllerWitness;
 import dev.highlander.workloads.internal.guard.outage.NodeLoss;
 import dev.highlander.workloads.internal.guard.outage.NodeLossReader;
@@ -31,6 +32,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
@@ -181,6 +183,11 @@ public final class WorkloadController implements AutoCloseable {
         listener.changed();
     }
 
+    /** Says since when entries of the config file have been in force, if that is not when this controller got them. Call it before {@link #configure}. */
+    public void configuredSince(Map<WorkloadKey, Instant> times) {
+        context.desired.savedAt(times);
+    }
+
     /** Whether objects from a config file are removed when this controller's has no entry for them, as they are by default. */
     public void pruneFileWorkloads(boolean prune) {
         context.desired.pruneFileWorkloads(prune);
@@ -313,6 +320,12 @@ public final class WorkloadController implements AutoCloseable {
     /** Everything that is known of one workload, from memory. */
     public WorkloadInspection inspect(WorkloadKey key) {
         return context.injectedReports.inspect(key).orElseGet(() -> inspectOwn(key));
+    }
+
+    /** How far a declared workload has followed its spec, from memory. The result's type is no API. */
+    public RolloutRules progress(WorkloadKey key) {
+        return new RolloutRules(context.snapshots.readOrBare(key, OptionalLong.empty()),
+                context.reports.of(key).status());
     }
 
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */

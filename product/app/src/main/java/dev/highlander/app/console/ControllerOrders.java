@@ -66,6 +66,11 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public Object rollout(Name workload) {
+        return workloads.progress(key(workload)).rollout();
+    }
+
+    @Override
     public Map<String, Object> expectedOutage(Name workload) {
         return workloads.expectedOutage(key(workload));
     }

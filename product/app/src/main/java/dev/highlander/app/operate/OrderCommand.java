@@ -68,7 +68,28 @@ public abstract class OrderCommand extends ConsoleCommand {
                 throw e;
             }
         }
+        return finish(console);
+    }
+
+    /** Runs after all orders are stored, and returns the exit code. */
+    int finish(ConsoleClient console) {
         return ExitCode.OK;
+    }
+
+    /** An order with {@code --wait}. */
+    abstract static class Awaitable extends OrderCommand {
+        @Mixin
+        WaitOptions waiting = new WaitOptions();
+
+        @Override
+        void check(ConsoleClient console, String name) throws IOException, InterruptedException {
+            waiting.beforeOrder(console, order(), name, choice.query(name));
+        }
+
+        @Override
+        int finish(ConsoleClient console) {
+            return waiting.await(console, System::nanoTime, out(), err());
+        }
     }
 
     /** {@code highlander suspend}. */
@@ -77,8 +98,9 @@ public abstract class OrderCommand extends ConsoleCommand {
         "They stay suspended across failovers and restarts, until they are resumed."}, footer = {"",
             "Examples:", "  highlander suspend heartbeat",
             "  highlander suspend api --kind service -n shop     where there are several of that name", "",
-            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller."})
-    public static final class Suspend extends OrderCommand {
+            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller.",
+            "With --wait, 0 once nothing of it runs; 1 after a failure or the timeout."})
+    public static final class Suspend extends Awaitable {
         @Override
         String order() {
             return "suspend";
@@ -88,8 +110,10 @@ public abstract class OrderCommand extends ConsoleCommand {
     /** {@code highlander resume}. */
     @Command(name = "resume", mixinStandardHelpOptions = true, description = "Resumes suspended workloads.", footer = {
         "", "Examples:", "  highlander resume heartbeat", "",
-        "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller."})
-    public static final class Resume extends OrderCommand {
+        "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller.",
+        "With --wait, 0 once its program has been ready for 5 s or has completed, or a cron job is scheduled;",
+        "1 after a failure or the timeout."})
+    public static final class Resume extends Awaitable {
         @Override
         String order() {
             return "resume";
@@ -101,8 +125,10 @@ public abstract class OrderCommand extends ConsoleCommand {
         "Replaces the pods of workloads, as after a change of spec.",
         "A process never has two pods: the next is created when the old one is gone."}, footer = {"", "Examples:",
             "  highlander restart heartbeat", "  highlander workloads -o name | xargs highlander restart", "",
-            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller."})
-    public static final class Restart extends OrderCommand {
+            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller.",
+            "With --wait, 0 once the new program has been ready for 5 s or has completed;",
+            "1 after a failure or the timeout."})
+    public static final class Restart extends Awaitable {
         @Override
         String order() {
             return "restart";

@@ -55,6 +55,9 @@ public final class LocalRoutes {
         if (WorkloadRoutes.isArchive(path)) {
             return routes.archive(path, query);
         }
+        if (WorkloadRoutes.isRollout(path)) {
+            return routes.rollout(path, query);
+        }
         if (WorkloadRoutes.isOutage(path)) {
             return routes.outage(path, query);
         }

@@ -54,6 +54,7 @@ public final class WorkloadRoutes {
     private static final Pattern ARCHIVE = Pattern.compile("/api/archived-logs/" + NAME);
     private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
+    private static final Pattern ROLLOUT = Pattern.compile("/api/rollout/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
 
     private final WorkloadSource source;
@@ -91,6 +92,10 @@ public final class WorkloadRoutes {
         return TIMELINE.matcher(path).matches();
     }
 
+    public static boolean isRollout(String path) {
+        return ROLLOUT.matcher(path).matches();
+    }
+
     public static boolean isOutage(String path) {
         return OUTAGE.matcher(path).matches();
     }
@@ -122,6 +127,10 @@ public final class WorkloadRoutes {
                         TimelineSvg.draw(workload, source.detail(workload).timeline(), clock.instant())
                                 .getBytes(StandardCharsets.UTF_8),
                         false));
+    }
+
+    public BufferedResponse rollout(String path, QueryParameters query) {
+        return show(ROLLOUT, path, query, workload -> BufferedResponse.success(control.rollout(workload.fullName())));
     }
 
     /** The expected outage. It has its own route because, unlike the detail, it needs requests to the API server. */

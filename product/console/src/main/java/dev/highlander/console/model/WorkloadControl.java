@@ -147,6 +147,11 @@ public interface WorkloadControl {
         throw new RefusedException("this controller cannot pause");
     }
 
+    /** How far a workload has followed its spec and its last order, as a value that is written as JSON. */
+    default Object rollout(Name workload) {
+        throw new RefusedException("this controller does not report rollouts");
+    }
+
     /** The expected outage if a guarded workload's node is lost, as a JSON tree; empty without a guarded pod. */
     default Map<String, Object> expectedOutage(Name workload) {
         return Map.of();

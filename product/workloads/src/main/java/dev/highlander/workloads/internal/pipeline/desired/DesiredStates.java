@@ -57,6 +57,7 @@ public final class DesiredStates {
     private final Map<WorkloadKey, TimeRange> possiblyMissed;
     /** Until when another controller may have led, with another config file. */
     private volatile Instant othersLedUntil = Instant.MIN;
+    private volatile Map<WorkloadKey, Instant> savedAt = Map.of();
     private volatile boolean evacuated;
     /** Whether objects from a config file are removed when this file has no entry for them. */
     private volatile boolean prune = true;
@@ -106,9 +107,16 @@ public final class DesiredStates {
         return configured.keySet();
     }
 
-    /** When this controller loaded the present spec of an entry of the config file; empty if a custom resource supplies it. */
+    public void savedAt(Map<WorkloadKey, Instant> times) {
+        savedAt = Map.copyOf(times);
+    }
+
+    /** When the servers saved, or else this controller loaded, the present spec of an entry of the config file; empty if a custom resource supplies it. */
     public Optional<Instant> configuredAt(WorkloadKey key) {
-        return entry(key).filter(entry -> entry.reference().isEmpty()).map(_ -> configuredAt.get(key));
+        Instant saved = savedAt.getOrDefault(key, Instant.MAX);
+        // The clock of the server that saved it may be ahead.
+        return entry(key).filter(entry -> entry.reference().isEmpty()).map(_ -> configuredAt.get(key))
+                .map(loaded -> saved.isBefore(loaded) ? saved : loaded);
     }
 
     /** Notes that this controller begins to lead now, perhaps after another. */

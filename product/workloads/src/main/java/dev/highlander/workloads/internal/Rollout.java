@@ -1,0 +1,29 @@
+package dev.highlander.workloads.internal;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import dev.highlander.resources.custom.RunHistory;
+import java.util.List;
+
+/**
+ * How far a workload has followed its spec and its last order, as {@code GET /api/rollout/NAME} shows it.
+ *
+ * @param suspended whether it is to be suspended, as far as this controller has seen
+ * @param restartedAt the time of the last restart that this controller has seen; empty if there was none
+ * @param message what is awaited, or has been reached
+ * @param attempts identifies the programs that are ready; it changes with each new start
+ * @param failures the last failed attempt of each current pod
+ * @param lastExit the last failure whose output is saved
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record Rollout(boolean suspended, String restartedAt, State state, String message, String attempts,
+        List<Failure> failures,
+        RunHistory.Exit lastExit) {
+    /** {@code Ready} can still turn into a failure, and {@code Done} cannot. */
+    public enum State {
+        Pending, Ready, Done, Failed
+    }
+
+    /** A failed attempt, by its id. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Failure(String id, String message) {}
+}
