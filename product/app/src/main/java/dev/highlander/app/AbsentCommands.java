@@ -13,7 +13,8 @@ final class AbsentCommands {
     private static final String LAB = "the benchmarks, which this installation does not include; "
             + "use ./highlander in a clone of the sources";
     private static final Map<String, String> NEEDS = Stream.concat(
-            Stream.of("up", "apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")
+            Stream.of("up", "reload", "apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store",
+                    "envtest")
                     .map(name -> Map.entry(name, CLUSTER)),
             Stream.of(Map.entry("bench", LAB), Map.entry("demo", LAB)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));

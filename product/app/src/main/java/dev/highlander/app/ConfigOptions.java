@@ -5,6 +5,7 @@ import dev.highlander.app.lifecycle.JsonLines;
 import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.LogFormat;
+import dev.highlander.resources.internal.config.IncludeSource;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -95,9 +96,14 @@ public final class ConfigOptions {
      * @throws UserError with a line for each problem
      */
     public LoadedConfig load(@Nullable Path file, Map<String, String> more) {
+        return load(file, more, null);
+    }
+
+    /** The same with another source of included files, unless that is null. Its type is no API. */
+    public LoadedConfig load(@Nullable Path file, Map<String, String> more, @Nullable IncludeSource includes) {
         Map<String, String> flags = new LinkedHashMap<>(more);
         flags.putAll(given());
-        LoadedConfig loaded = Configuration.load(file, flags);
+        LoadedConfig loaded = Configuration.load(file, flags, includes);
         if (logLevel != null) {
             PlainLog.setLevel(Level.valueOf(logLevel));
         }

@@ -6,6 +6,7 @@ import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.internal.config.IncludeSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +28,14 @@ public final class Configuration {
      * @throws UserError with a line for each problem
      */
     public static LoadedConfig load(@Nullable Path file, Map<String, String> flags) {
+        return load(file, flags, null);
+    }
+
+    /** The same, with the included files from the disk only if {@code includes} is null. */
+    static LoadedConfig load(@Nullable Path file, Map<String, String> flags, @Nullable IncludeSource includes) {
+        ConfigSources sources = new ConfigSources(Optional.ofNullable(file), System.getenv(), flags, hostName());
         try {
-            return ConfigReader.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags, hostName()));
+            return includes == null ? ConfigReader.load(sources) : ConfigReader.load(sources, includes);
         } catch (InvalidConfigException e) {
             throw error("the configuration", e.problems());
         }

@@ -10,7 +10,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
             new Group("Run jobs",
-                    List.of("up", "import", "validate", "run", "runs", "logs", "stop", "notify", "servers")),
+                    List.of("up", "import", "validate", "reload", "run", "runs", "logs", "stop", "notify", "servers")),
             new Group("Inspect", List.of("status", "workloads", "describe", "events", "pods", "doctor")),
             new Group("Operate workloads", List.of("restart", "suspend", "resume", "pause", "unpause")),
             new Group("Guard workloads", List.of("inject", "uninject", "switchover", "drill", "lock")),

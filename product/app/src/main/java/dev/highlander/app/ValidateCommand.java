@@ -12,19 +12,24 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
+import dev.highlander.resources.internal.config.IncludeFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -32,7 +37,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "validate", mixinStandardHelpOptions = true, description = "Checks a configuration file, or a file of custom resources, reports every problem, and prints the next three times of each cron job.", footer = {
     "", "Examples:", "  highlander validate examples/quickstart.yaml",
     "  highlander validate examples/process.yaml        custom resources, without a cluster",
-    "  highlander validate config.yaml --tenant blue    as a controller of that tenant would read it", "",
+    "  highlander validate config.yaml --tenant blue    as a controller of that tenant would read it",
+    "  highlander validate shop.yaml --with up.yaml     an app's file, with the others that up.yaml includes", "",
     "Exit code 0 if it is valid, 2 if not."})
 final class ValidateCommand implements Runnable {
     private static final int NEXT_TIMES = 3;
@@ -43,6 +49,14 @@ final class ValidateCommand implements Runnable {
 
     @Parameters(paramLabel = "FILE", description = "The configuration file, or manifests for kubectl apply.")
     Path file;
+
+    @Option(names = "--with", paramLabel = "CONFIG", description = "Check FILE as one of the files that this configuration file includes, in place of the one with its name.")
+    @Nullable
+    Path with;
+
+    @Option(names = "--as", paramLabel = "PATH", description = "Where FILE will be installed, if it is a temporary copy. With --with, its name is enough.")
+    @Nullable
+    Path destination;
 
     @Mixin
     ConfigOptions options = new ConfigOptions();
@@ -58,17 +72,52 @@ final class ValidateCommand implements Runnable {
                 ? ConfigReader.text(file, problems)
                         .map(text -> YamlDocument.readAll(file.toString(), text, problems)).orElse(List.of())
                 : List.of();
-        if (Manifests.areManifests(documents)) {
+        if (with == null && Manifests.areManifests(documents)) {
             manifests(documents, problems);
         } else {
-            LoadedConfig loaded = options.load(file);
+            Path installed = destination == null ? file : destination;
+            LoadedConfig loaded = with == null
+                    ? loadAlone(installed)
+                    : loadWith(with, String.valueOf(installed.getFileName()));
             loaded.warnings().forEach(spec.commandLine().getErr()::println);
-            loaded.truncation().map(Truncation::problem).filter(sign -> sign.path().isEmpty())
+            loaded.truncation().map(Truncation::problem)
+                    .filter(sign -> sign.path().isEmpty() && !loaded.config().workloadsComplete())
                     .ifPresent(sign -> spec.commandLine().getErr().println(Problem.warning(sign.at(), "",
-                            sign.expected() + ". Until then no workload is removed")));
+                            sign.expected()
+                                    + ". Until then no workload is removed, and a reload that would remove one is rejected")));
             spec.commandLine().getOut().println(file + " can be used: " + loaded.config());
             printNextTimes(loaded.config().workloads());
         }
+    }
+
+    private LoadedConfig loadAlone(Path installed) {
+        LoadedConfig loaded = options.load(file, Map.of(), new IncludeFolder(installed));
+        // By convention, a folder such as up.d is included.
+        if (String.valueOf(installed.toAbsolutePath().normalize().getParent()).endsWith(".d")) {
+            for (Problem problem : ConfigReader.checkIncluded(file)) {
+                spec.commandLine().getErr().println(Problem.warning(problem.at(), problem.path(),
+                        problem.expected() + ". If this file is included, a reload rejects it"));
+            }
+        }
+        return loaded;
+    }
+
+    private LoadedConfig loadWith(Path config, String name) {
+        if (!IncludeFolder.includes(name)) {
+            throw new UserError(
+                    "a file named `" + name + "` is not included; expected NAME.yaml or NAME.yml, which --as can give");
+        }
+        LoadedConfig loaded = options.load(config, Map.of(), (folder, at, problems) -> {
+            Map<Path, String> texts = new HashMap<>(new IncludeFolder(config).read(folder, at, problems));
+            texts.keySet().removeIf(path -> path.endsWith(name));
+            ConfigReader.text(file, problems)
+                    .ifPresent(text -> texts.put(destination == null ? file : destination, text));
+            return texts;
+        });
+        if (loaded.files().include().isEmpty()) {
+            throw new UserError("--with " + config + ": this file includes no others; add `include: up.d` to it");
+        }
+        return loaded;
     }
 
     private void manifests(List<Value> documents, Problems problems) {

@@ -13,7 +13,8 @@ import java.util.List;
 public final class ClusterCommands implements CommandGroup {
     @Override
     public List<Class<?>> commands() {
-        return List.of(UpCommand.class, ApiServerCommand.class, SchedulerCommand.class, ControllerManagerCommand.class,
+        return List.of(UpCommand.class, ReloadCommand.class, ApiServerCommand.class, SchedulerCommand.class,
+                ControllerManagerCommand.class,
                 NodeCommand.class, KubeconfigCommand.class, StoreCommand.class, EnvtestCommand.class);
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.console.ConsoleEntrance;
+import dev.highlander.app.internal.deploy.ReloadSocket;
 import dev.highlander.app.up.ChildProcesses.Part;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.resources.config.HighlanderConfig;
@@ -61,7 +62,7 @@ final class ControllerParts {
         }
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            parts.add(part(i, consoles.get(i),
+            parts.add(part(i, consoles.get(i), folder,
                     group.usesConfiguredStore() ? List.of() : List.of("--storage-type", "lease")));
         }
         return parts;
@@ -79,7 +80,7 @@ final class ControllerParts {
             Path own = folder.resolve(id(i));
             String id = id(i);
             renewals.add(() -> pki.peer(own.resolve("tls"), id, List.of("127.0.0.1")));
-            parts.add(part(i, consoles.get(i),
+            parts.add(part(i, consoles.get(i), folder,
                     List.of("--storage-type", "raft", "--raft-members", peers, "--raft-bind", "127.0.0.1",
                             "--raft-tls-dir", own.resolve("tls").toString(), "--raft-data-dir",
                             own.resolve("log").toString())));
@@ -100,13 +101,14 @@ final class ControllerParts {
         return "controller-" + (index + 1);
     }
 
-    private Part part(int index, int port, List<String> ownership) {
+    private Part part(int index, int port, Path folder, List<String> ownership) {
         List<String> arguments = new ArrayList<>(List.of("controller", "--id", id(index), "--tenant", config.tenant(),
                 "--namespace", config.namespace(), "--port", Integer.toString(port), "--kubeconfig",
                 kubeconfig.toString(), "--all-namespaces=true"));
         if (!config.prune()) {
             arguments.add("--prune=false");
         }
+        arguments.add("--up-socket=" + folder.resolveSibling(ReloadSocket.FOLDER).resolve(id(index)));
         arguments.addAll(ownership);
         arguments.addAll(ConsoleEntrance.flags(config.console()));
         file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));

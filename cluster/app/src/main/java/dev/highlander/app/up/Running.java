@@ -6,6 +6,10 @@ import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.internal.admission.LocalWebhook;
+import dev.highlander.app.internal.deploy.LocalWorkloads;
+import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.internal.deploy.WorkloadSupply;
+import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.lifecycle.Closing;
@@ -29,6 +33,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,24 +88,26 @@ final class Running implements AutoCloseable {
     /**
      * Starts the cluster and its controllers.
      *
-     * @param file the configuration file, if any
+     * @param ownFile whether the configuration is the user's, and not the quick start
      * @param controllers none, one in this process, or several as child processes
      */
-    static Running start(HighlanderConfig config, Optional<Path> file, DataDirectory directory, ClusterOptions options,
+    static Running start(LoadedConfig loaded, boolean ownFile, DataDirectory directory, ClusterOptions options,
             ControllerGroup controllers, Output output) throws IOException, InterruptedException {
         Closing closing = new Closing();
         try {
-            return start(closing, config, file, directory, options, controllers, output);
+            return start(closing, loaded, ownFile, directory, options, controllers, output);
         } catch (IOException | InterruptedException | RuntimeException e) {
             closing.close();
             throw e;
         }
     }
 
-    private static Running start(Closing closing, HighlanderConfig config, Optional<Path> file,
+    private static Running start(Closing closing, LoadedConfig loaded, boolean ownFile,
             DataDirectory directory, ClusterOptions options, ControllerGroup group,
             Output output)
             throws IOException, InterruptedException {
+        HighlanderConfig config = loaded.config();
+        Optional<Path> file = loaded.file();
         int controllers = group.count();
         SystemTime time = closing.add("time", new SystemTime("up-timer"));
         InstantSource clock = InstantSource.system();
@@ -133,6 +140,12 @@ final class Running implements AutoCloseable {
                             closing.add("renewals", new Renewals(time)), clock),
                     directory.resolve("logs"), time, output)));
         } else if (controllers == 1) {
+            WorkloadSupply supply = options.storage().isShared() && cluster.agent().isPresent()
+                    ? new SharedWorkloads(client,
+                            new SharedWorkloads.Server(cluster.nodeName(), directory.path(), ownFile,
+                                    ZoneId.systemDefault()),
+                            loaded, time, clock)
+                    : LocalWorkloads.creatingNamespaces(config, client);
             OwnershipStore store = own.orElseGet(
                     () -> closing.add("ownership",
                             group.usesConfiguredStore()
@@ -152,7 +165,7 @@ final class Running implements AutoCloseable {
                         if (group.usesConfiguredStore()) {
                             output.leadership(clock.instant(), config.id() + " " + said);
                         }
-                    }, events)));
+                    }, events, supply)));
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
 
@@ -205,6 +218,7 @@ final class Running implements AutoCloseable {
             accepted.save(loaded);
             controller.get().follow(loaded, again, accepted::save, time, clock,
                     said -> output.leadership(clock.instant(), said));
+            controller.get().serveReloads(directory.resolve(ReloadSocket.FOLDER).resolve("up"));
         }
     }
 

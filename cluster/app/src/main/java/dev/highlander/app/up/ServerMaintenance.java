@@ -2,6 +2,7 @@ package dev.highlander.app.up;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.reconcile.internal.StartProblem;
@@ -92,7 +93,10 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
             client.resource(node).lockResourceVersion(node.getMetadata().getResourceVersion()).delete();
             LOG.info("server removed name={}", name);
             return "server " + name
-                    + " is removed; a program that may run only there waits until you change its `server`";
+                    + " is removed; a program that may run only there waits until you change its `server`"
+                    + (ServerReports.leavesOnlyOutdated(node, client.nodes().list().getItems())
+                            ? ". Warning: no remaining server has the files of the saved workloads. Deploy them again, or the outdated files win at the next start"
+                            : "");
         });
     }
 

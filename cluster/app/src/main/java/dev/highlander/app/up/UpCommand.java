@@ -211,7 +211,7 @@ public final class UpCommand implements Callable<Integer> {
         return Foreground.run(stop -> {
             output.hold(); // the banner comes before any event
             if (controllers != 1 || nodes > 0) {
-                // Controllers in other processes watch the file; "systemctl reload" must not stop this one.
+                // Controllers in other processes watch the file; SIGHUP must not stop this one.
                 Hangup.reloads(() -> {});
             }
             if (!group.usesConfiguredStore() && (System.getenv("HIGHLANDER_STORAGE_TYPE") != null
@@ -228,7 +228,7 @@ public final class UpCommand implements Callable<Integer> {
                         : take(directory(), quickstartOnly)) {
                     Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
                     LoadedConfig chosen = hostPrograms.withholdVariablesOf(withToken ? loadAtStart(flags) : loaded);
-                    try (Running running = Running.start(chosen.config(), chosen.file(), directory,
+                    try (Running running = Running.start(chosen, config != null, directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
                                     sharedStore.replaceKeys, endpoint,
                                     noClusterPorts ? ClusterPorts.NEVER : ClusterPorts.ON_DEMAND),

@@ -2,6 +2,7 @@ package dev.highlander.app.up;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.highlander.app.internal.deploy.ConfigNamespaces;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
@@ -13,6 +14,7 @@ import dev.highlander.workloads.render.Marks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that say what has run and what is running: the controllers' Jobs, pods and records, and Leases. What users
- * declare is not among them, and stays as the database has it. Pure.
+ * declare is not among them, and stays as the database has it, except for what the servers have saved of their config files. Pure.
  *
  * <p>Not a record, because PIT cannot reload one that has an annotated component.
  */
@@ -66,13 +68,13 @@ final class WorkloadProgress {
 
     /** The changes that are still needed. Unless the remembered state is {@code complete}, unfinished work is marked. */
     List<Change> repair(boolean complete, UnfinishedWork work) {
-        List<Change> changes = new ArrayList<>();
+        List<Change> changes = savedConfig();
         for (String collection : COLLECTIONS) {
             for (Key key : keys(collection)) {
                 Entry stored = current.get(key);
                 Entry known = remembered == null ? null : remembered.get(key);
                 Entry newest = requireNonNull(known == null ? stored : known);
-                if (!isProgress(newest) || current.get(new Key("namespaces", "", key.namespace())) == null) {
+                if (!isProgress(newest) || !hasNamespace(key)) {
                     continue;
                 }
                 if (remembered != null && known == null && Set.of(JOBS, PODS).contains(collection)) {
@@ -81,15 +83,44 @@ final class WorkloadProgress {
                 }
                 // Other deleted objects stay, because their workload may be back.
                 Document next = complete && known != null ? known.document() : work.inDoubt(newest);
-                if (stored == null) {
-                    changes.add(Change.create(key, next));
-                } else if (!Arrays.equals(stored.document().head(), next.head())
-                        || !Arrays.equals(stored.document().tail(), next.tail())) {
-                    changes.add(Change.update(key, stored.modified(), next));
+                write(key, next).ifPresent(changes::add);
+            }
+        }
+        return changes;
+    }
+
+    /** Writes back the saved workloads and their namespaces. An older set would undo a deployment. */
+    private List<Change> savedConfig() {
+        List<Change> changes = new ArrayList<>();
+        if (remembered != null) {
+            for (Range range : List.of(Range.collection("namespaces"), Range.namespace("secrets", "kube-system"))) {
+                for (Entry known : remembered.range(range)) {
+                    if (isFromConfig(known)) {
+                        write(known.key(), known.document()).ifPresent(changes::add);
+                    }
                 }
             }
         }
         return changes;
+    }
+
+    private Optional<Change> write(Key key, Document next) {
+        Entry stored = current.get(key);
+        if (stored == null) {
+            return Optional.of(Change.create(key, next));
+        }
+        boolean same = Arrays.equals(stored.document().head(), next.head())
+                && Arrays.equals(stored.document().tail(), next.tail());
+        return same ? Optional.empty() : Optional.of(Change.update(key, stored.modified(), next));
+    }
+
+    private boolean hasNamespace(Key key) {
+        Key namespace = new Key("namespaces", "", key.namespace());
+        return current.get(namespace) != null || (remembered != null && isFromConfig(remembered.get(namespace)));
+    }
+
+    private static boolean isFromConfig(@Nullable Entry entry) {
+        return entry != null && entry.document().index().labels().containsKey(ConfigNamespaces.LABEL);
     }
 
     private static boolean isProgress(Entry entry) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.internal.deploy.ConfigNamespaces;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.store.Change;
@@ -138,6 +139,20 @@ class LostChangesTest {
         now = now.plusSeconds(60);
         assertThat(recovers(one, seen, TIMEOUT)).isTrue();
         assertThat(cursor()).isEqualTo("2027-03-01T12:04:00Z");
+    }
+
+    @Test
+    void theSavedWorkloadsAndTheirNamespacesAreWrittenBack() {
+        List<Key> keys = List.of(new Key("secrets", "kube-system", "highlander-workloads-default"),
+                new Key("namespaces", "", "shop"));
+        Document empty = requireNonNull(seenByOne.get(SECRET)).document();
+        Root seen = seenByOne;
+        for (Key key : keys) {
+            seen = seen.after(seen.event(key, new Document(empty.head(), empty.tail(),
+                    new Index("", Map.of(ConfigNamespaces.LABEL, "true"), List.of(), Map.of()))));
+        }
+        assertThat(recovers(one, seen, TIMEOUT)).isTrue();
+        assertThat(keys).allMatch(key -> database.get(key) != null);
     }
 
     @Test

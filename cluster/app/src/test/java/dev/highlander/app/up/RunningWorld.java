@@ -23,7 +23,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -40,7 +39,7 @@ public final class RunningWorld implements AutoCloseable {
     private RunningWorld(Path file, ServiceRange services) throws IOException, InterruptedException {
         Supplier<LoadedConfig> configuration = () -> Configuration.load(file, Map.of("--port", "0", "--id", "tester"));
         LoadedConfig loaded = configuration.get();
-        running = Running.start(loaded.config(), Optional.of(file), directory,
+        running = Running.start(loaded, true, directory,
                 ClusterOptions.passing(services), ControllerGroup.of(1),
                 new Output(new PrintWriter(said)));
         running.follow(loaded, configuration);
@@ -81,11 +80,16 @@ public final class RunningWorld implements AutoCloseable {
 
     /** Runs a command of the CLI against the console. */
     Printed cli(String... arguments) {
+        return command(Stream.concat(Stream.of(arguments), Stream.of("--port", Integer.toString(console().getPort())))
+                .toArray(String[]::new));
+    }
+
+    /** Runs a command of the CLI as it is given. */
+    static Printed command(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
-                .execute(Stream.concat(Stream.of(arguments), Stream.of("--port", Integer.toString(console().getPort())))
-                        .toArray(String[]::new));
+                .execute(arguments);
         return new Printed(code, out.toString(), err.toString());
     }
 

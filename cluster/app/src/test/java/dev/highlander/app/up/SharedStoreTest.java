@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,8 +45,8 @@ class SharedStoreTest {
                     "storageType: memory\n");
             directory = DataDirectory.take(folder.resolve("data"));
             running = Running.start(
-                    Configuration.load(file, Map.of("--port", "0", "--id", folder.getFileName().toString())).config(),
-                    Optional.of(file), directory,
+                    Configuration.load(file, Map.of("--port", "0", "--id", folder.getFileName().toString())), true,
+                    directory,
                     ClusterOptions.passing(TestServices.RANGE).withStorage(new Storage.Shared(database)),
                     ControllerGroup.of(1),
                     new Output(new PrintWriter(new StringWriter())));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster with one process that runs, one that fails and one whose namespace is missing, seen as its user sees it. */
+/** A cluster with one process that runs, one that fails and one whose namespace gets deleted, seen as its user sees it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class UpTest {
@@ -112,6 +112,7 @@ class UpTest {
                     .isEqualTo(1);
             assertThat(seen.value("process_status{name=\"broken\",namespace=\"default\"}")).isZero();
         });
+        world.kubectl().namespaces().withName("nowhere").delete();
         await().atMost(BOUND).untilAsserted(() -> {
             assertThat(
                     metrics().value(
@@ -121,10 +122,11 @@ class UpTest {
             assertThat(data("/api/workloads/homeless").path("lastError").asText())
                     .contains("namespaces \"nowhere\" not found");
         });
+        double retried = metrics().value("workload_retry_success_total");
         world.kubectl().namespaces().resource(
                 new NamespaceBuilder().withNewMetadata().withName("nowhere").endMetadata().build()).create();
         await().atMost(BOUND).untilAsserted(() -> {
-            assertThat(metrics().value("workload_retry_success_total")).isEqualTo(1);
+            assertThat(metrics().value("workload_retry_success_total")).isEqualTo(retried + 1);
             assertThat(metrics().value("process_status{name=\"homeless\",namespace=\"nowhere\"}")).isEqualTo(1);
         });
     }

@@ -1,16 +1,18 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.server.ConfigDigest;
 import dev.highlander.app.internal.server.WorkloadChanges;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,7 +27,10 @@ import org.slf4j.LoggerFactory;
  * links of a mounted ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for
  * a second, so that none is used half written. A file with an error is refused as a whole, and so is one that looks
  * truncated and would remove a workload; the last good one stays in force. Settings other than workloads and
- * notifications apply from the next start. Thread-safe.
+ * notifications apply from the next start.
+ *
+ * <p>Included files are accepted or refused together with it. A change that removes one of their workloads waits for {@link #reload}, because that
+ * workload may be on its way to another file. Thread-safe.
  */
 final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
@@ -38,9 +43,11 @@ final class ConfigurationWatch implements AutoCloseable {
     private final Consumer<String> announce;
     private volatile LoadedConfig followed;
     private volatile Optional<ConfigurationView> view;
+    private volatile Optional<String> pendingRemoval = Optional.empty();
     // Guarded by this, as are the fields below. The digest of the content last read, whether it was valid or not.
     private String read;
     private String polled;
+    private final ConfigDigest digests = new ConfigDigest();
     private @Nullable Periodic polling;
     private boolean closed;
 
@@ -61,7 +68,7 @@ final class ConfigurationWatch implements AutoCloseable {
         this.apply = apply;
         this.announce = announce;
         this.view = first.file().map(file -> new ConfigurationView(file.toString(), clock.instant(), ""));
-        this.read = first.fileDigest();
+        this.read = ConfigDigest.of(first);
         this.polled = read;
     }
 
@@ -91,10 +98,20 @@ final class ConfigurationWatch implements AutoCloseable {
         return followed;
     }
 
-    /** Reads the file at once, changed or not. */
-    synchronized void reload() {
+    /** Says which removal waits for a reload, if one does. */
+    Optional<String> pendingRemoval() {
+        return pendingRemoval;
+    }
+
+    /** Reads the files at once, changed or not. Returns false if they changed meanwhile; otherwise {@link #view} has the result. */
+    synchronized boolean reload() {
         polled = digest();
-        load();
+        return load(true);
+    }
+
+    /** The changed settings that a reload does not apply. */
+    List<String> settingsForRestart() {
+        return FixedSettings.changed(started, followed.config());
     }
 
     /** Refuses an invalid file without waiting for a poll, for a controller that has started from the last accepted one. */
@@ -114,7 +131,7 @@ final class ConfigurationWatch implements AutoCloseable {
         String before = polled;
         polled = digest();
         if (polled.equals(before) && !polled.equals(read)) {
-            load();
+            boolean _ = load(false);
         }
     }
 
@@ -123,19 +140,19 @@ final class ConfigurationWatch implements AutoCloseable {
     }
 
     private String digest() {
-        return file().map(ConfigReader::digest).orElse("");
+        return file().map(digests::read).orElse("");
     }
 
-    /** Loads the content that was polled last. If the file changes meanwhile, a later poll loads that. */
-    private void load() {
+    /** Loads the content that was polled last. If the file changes meanwhile, it returns false, and a later poll loads that. */
+    private boolean load(boolean requested) {
         if (closed) {
-            return;
+            return false;
         }
         Optional<Path> file = file();
         if (file.isEmpty()) {
             read = polled;
             view = Optional.empty();
-            return;
+            return true;
         }
         try {
             LoadedConfig loaded = source.load.get();
@@ -143,19 +160,22 @@ final class ConfigurationWatch implements AutoCloseable {
                 throw new UserError(
                         file.get() + ": is no longer the file that a start would find; restore it, or restart");
             }
-            if (loaded.fileDigest().equals(polled)) {
-                follow(file.get(), loaded);
+            if (ConfigDigest.of(loaded).equals(polled)) {
+                follow(file.get(), loaded, requested);
                 read = polled;
+                return true;
             }
         } catch (UserError e) {
             if (digest().equals(polled)) {
                 read = polled;
                 refuse(file.get(), e.getMessage());
+                return true;
             }
         }
+        return false;
     }
 
-    private void follow(Path file, LoadedConfig loaded) {
+    private void follow(Path file, LoadedConfig loaded, boolean requested) {
         HighlanderConfig next = loaded.config();
         WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
         requireSame(file, "namespace", next.namespace(), started.namespace());
@@ -163,21 +183,32 @@ final class ConfigurationWatch implements AutoCloseable {
             // If the new file is another tenant's, two controllers would run its workloads.
             requireSame(file, "tenant", next.tenant(), started.tenant());
         }
+        List<Workload> removed = changes.removedFromIncluded(followed);
+        if (!requested && !removed.isEmpty()) {
+            postpone(removed);
+            return;
+        }
         apply.accept(loaded);
+        pendingRemoval = Optional.empty();
         followed = loaded;
         view = Optional.of(new ConfigurationView(file.toString(), clock.instant(), ""));
         loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
         LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
         announce.accept("reloaded the configuration: " + changes
-                + (fixedSettings(next).equals(fixedSettings(started))
+                + (settingsForRestart().isEmpty()
                         ? ""
                         : "; other changed settings take effect after a restart"));
     }
 
-    /** The settings that a reload does not apply. */
-    private static HighlanderConfig fixedSettings(HighlanderConfig config) {
-        return config.withoutWorkloads().withoutNotifications();
+    private void postpone(List<Workload> removed) {
+        Workload first = removed.getFirst();
+        String warning = "the changed files remove " + first.key() + " (" + first.origin().describe() + ")"
+                + (removed.size() > 1 ? " and " + (removed.size() - 1) + " more" : "")
+                + ", so they wait for `highlander reload` or SIGHUP";
+        pendingRemoval = Optional.of(warning);
+        view = view.map(shown -> new ConfigurationView(shown.file(), shown.loadedAt(), ""));
+        LOG.warn("event=configuration-postponed reason=\"{}\"", warning);
     }
 
     private static void requireSame(Path file, String key, String found, String expected) {
@@ -188,6 +219,7 @@ final class ConfigurationWatch implements AutoCloseable {
     }
 
     private void refuse(Path file, String why) {
+        pendingRemoval = Optional.empty();
         LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, why);
         view = Optional.of(new ConfigurationView(file.toString(),
                 view.map(ConfigurationView::loadedAt).orElseGet(clock::instant), why));

@@ -3,6 +3,7 @@ package dev.highlander.app.controller;
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.Version;
 import dev.highlander.app.internal.admission.ServiceWebhook;
+import dev.highlander.app.internal.deploy.LocalWorkloads;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -11,6 +12,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.LogFormat;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.workloads.WorkloadListener;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +46,10 @@ public final class ControllerCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: the first config.yaml in /etc/k8-highlander, ~/.k8-highlander and the working directory.")
     @Nullable
     Path file;
+
+    @Option(names = "--up-socket", hidden = true, description = "Set by up for its child processes, which serve `highlander reload` there and create their files' namespaces.")
+    @Nullable
+    Path upSocket;
 
     @Mixin
     ConfigOptions options = new ConfigOptions();
@@ -86,9 +92,14 @@ public final class ControllerCommand implements Callable<Integer> {
                     OwnershipStores.open(config, () -> client, time, clock));
             RunningController controller = closing.add("controller", RunningController.start(
                     new RunningController.Place(client, false, store, Optional::empty), config, time, clock,
-                    output::event, said -> output.leadership(clock.instant(), config.id() + " " + said)));
+                    output::event, said -> output.leadership(clock.instant(), config.id() + " " + said),
+                    new WorkloadListener() {},
+                    upSocket == null ? LocalWorkloads.of(config) : LocalWorkloads.creatingNamespaces(config, client)));
             controller.serveAsWitness(config.id(), time);
             controller.follow(loaded, again, time, clock, said -> output.leadership(clock.instant(), said));
+            if (upSocket != null) {
+                controller.serveReloads(upSocket);
+            }
             announce(loaded, client, store, controller, output);
             Optional<String> leader = controller.awaitLeader(TIMEOUT);
             if (leader.filter(config.id()::equals).isEmpty()) {

@@ -58,10 +58,12 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private final SharedListing<WorkloadReport> reports;
     private final AtomicReference<Supplier<Optional<ConfigurationView>>> configuration = new AtomicReference<>(
             Optional::empty);
+    private volatile Supplier<Optional<String>> whyNotLead = Optional::empty;
     private volatile Supplier<Optional<String>> peerProblem = Optional::empty;
     private volatile Supplier<Optional<String>> clockProblem = Optional::empty;
     private volatile Optional<ServerControl> servers = Optional.empty();
     private volatile Optional<String> configMismatch = Optional.empty();
+    private volatile Supplier<Optional<String>> filesNotInForce = Optional::empty;
     private volatile Supplier<List<ControllersView.Controller>> standbys = List::of;
 
     /**
@@ -96,6 +98,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
         return configuration.get().get();
     }
 
+    void whyNotLead(Supplier<Optional<String>> source) {
+        whyNotLead = source;
+    }
+
     void peerProblem(Supplier<Optional<String>> source) {
         peerProblem = source;
     }
@@ -121,13 +127,17 @@ public final class ControllerView implements StatusSource, LeaderControl {
         return controller.workloads().hostOnlyNamespaces();
     }
 
+    void filesNotInForce(Supplier<Optional<String>> source) {
+        filesNotInForce = source;
+    }
+
     void configMismatch(Optional<String> found) {
         configMismatch = found;
     }
 
     @Override
     public Optional<String> configMismatch() {
-        return configMismatch;
+        return filesNotInForce.get().or(() -> configMismatch);
     }
 
     @Override
@@ -162,10 +172,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
                 .of(controller.unreachable(), raft().map(RaftView::waiting).filter(reason -> !reason.isEmpty()),
                         Optional.ofNullable(election.regression()).map(EpochRegression::message),
                         Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
-                        controller.trouble(),
+                        whyNotLead.get(), controller.trouble(),
                         configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
                                 .map(refused -> "the changed configuration was rejected: " + refused),
-                        configMismatch, peerProblem.get(), clockProblem.get(),
+                        configMismatch(), peerProblem.get(), clockProblem.get(),
                         Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
                                 .filter(_ -> !controller.workloads().synced()
                                         && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))),

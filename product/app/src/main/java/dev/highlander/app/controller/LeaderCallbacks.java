@@ -1,5 +1,6 @@
 package dev.highlander.app.controller;
 
+import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
@@ -12,13 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Starts and stops reconciling as leadership is gained and lost, and records both. */
-record LeaderCallbacks(WorkloadController workloads, Optional<ActiveClusterWatch> clusters, LeadershipHistory history,
+record LeaderCallbacks(WorkloadController workloads, WorkloadSupply supply, Runnable stepDown,
+        Optional<ActiveClusterWatch> clusters, LeadershipHistory history,
         Optional<StepDownNotice> notice, Consumer<String> announce, Runnable changed)
         implements
             OwnershipListener {
     @Override
     public void gained(Ownership ownership) {
-        clusters.ifPresentOrElse(watch -> watch.gained(ownership), () -> workloads.lead(Authority.of(ownership)));
+        if (supply.beginTerm()) {
+            clusters.ifPresentOrElse(watch -> watch.gained(ownership), () -> workloads.lead(Authority.of(ownership)));
+        } else {
+            stepDown.run();
+        }
         history.gained(ownership.epoch().value())
                 .ifPresent(before -> notice.ifPresent(it -> it.read(before, history)));
         announce.accept("leads with epoch " + ownership.epoch());
@@ -31,6 +37,7 @@ record LeaderCallbacks(WorkloadController workloads, Optional<ActiveClusterWatch
                 .map(it -> it.write(ownership.epoch().value()))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
         clusters.ifPresentOrElse(ActiveClusterWatch::lost, workloads::standDown);
+        supply.endTerm();
         written.join();
         history.lost(ownership.epoch().value(), loss);
         announce.accept("leads no longer: epoch " + ownership.epoch() + " " + describe(loss));

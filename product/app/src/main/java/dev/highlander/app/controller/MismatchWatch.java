@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ final class MismatchWatch implements AutoCloseable {
     private final String name;
     private final String key = PREFIX + UUID.randomUUID();
     private final Supplier<LoadedConfig> followed;
+    private final BooleanSupplier saved;
     private final TimeSource time;
     private final Consumer<Optional<String>> changed;
     private final Informers informers = new Informers();
@@ -64,14 +66,16 @@ final class MismatchWatch implements AutoCloseable {
      * Starts watching.
      *
      * @param followed the configuration in force
+     * @param saved whether leaders run saved workloads instead of their files
      * @param changed called when a mismatch begins, changes or ends; must not block
      */
-    MismatchWatch(KubernetesClient client, Supplier<LoadedConfig> followed, TimeSource time,
+    MismatchWatch(KubernetesClient client, Supplier<LoadedConfig> followed, BooleanSupplier saved, TimeSource time,
             Consumer<Optional<String>> changed) {
         this.client = client;
         this.config = followed.get().config();
         this.name = "highlander-interventions-" + KubernetesFence.suffix(config.tenant());
         this.followed = followed;
+        this.saved = saved;
         this.time = time;
         this.changed = changed;
         this.peers = new PeerConfigurations(key, config.id());
@@ -83,6 +87,12 @@ final class MismatchWatch implements AutoCloseable {
     /** The ids of the controllers that have an entry. */
     List<String> registered() {
         return entries(informer.get(config.namespace() + "/" + name)).values().stream().map(Entry::id).toList();
+    }
+
+    /** Whether the controller with this id has published the same workloads as this one has. */
+    boolean agreesWith(String id) {
+        return entries(informer.get(config.namespace() + "/" + name)).values().stream()
+                .anyMatch(entry -> entry.id().equals(id) && entry.digest().equals(followed.get().workloadsDigest()));
     }
 
     private synchronized void tick() {
@@ -98,7 +108,9 @@ final class MismatchWatch implements AutoCloseable {
                         + describe(config.id(), own.workloadsDigest()) + ", "
                         + decision.differing().stream().map(peer -> describe(peer.id(), peer.digest()))
                                 .collect(Collectors.joining(", "))
-                        + "; a failover would change what runs, so give all of them the same file");
+                        + (saved.getAsBoolean()
+                                ? "; the saved workloads stay in force, and `highlander status` on an outdated server names its files"
+                                : "; a failover would change what runs, so give all of them the same file"));
         if (!found.equals(mismatch)) {
             mismatch = found;
             changed.accept(found);

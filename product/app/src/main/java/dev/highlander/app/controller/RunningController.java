@@ -5,6 +5,9 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.app.console.ControllerOrders;
 import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.internal.deploy.LocalWorkloads;
+import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.app.internal.notify.Notifications;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Hangup;
@@ -30,6 +33,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,6 +46,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.ExitCode;
 
 /** A running singleton controller, with its console and its watch of the cluster's events. */
 public final class RunningController implements AutoCloseable {
@@ -57,11 +62,15 @@ public final class RunningController implements AutoCloseable {
     private final String consoleUrl;
     private final Notifications notifications;
     private final ServerProblems problems;
+    private final WorkloadSupply supply;
+    private volatile Optional<MismatchWatch> mismatches = Optional.empty();
+    private volatile ReloadSocket.Handler reloads = _ -> ReloadSocket.Response.failure(ExitCode.USAGE,
+            "up has read its configuration from a pipe, which cannot be reloaded; start it with a file");
 
     private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client,
             SingletonController controller,
             ControllerView view, Console console, String consoleUrl, Notifications notifications,
-            ServerProblems problems) {
+            ServerProblems problems, WorkloadSupply supply) {
         this.closing = closing;
         this.afterHandOver = afterHandOver;
         this.client = client;
@@ -71,6 +80,7 @@ public final class RunningController implements AutoCloseable {
         this.consoleUrl = consoleUrl;
         this.notifications = notifications;
         this.problems = problems;
+        this.supply = supply;
     }
 
     /**
@@ -106,9 +116,15 @@ public final class RunningController implements AutoCloseable {
     /** The same, and offers warnings about workloads to {@link WorkloadListener#showWarning} before they are logged. */
     public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
             Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings) {
+        return start(place, config, time, clock, events, leadership, warnings, LocalWorkloads.of(config));
+    }
+
+    /** The same, with the workloads of a supply instead of those in {@code config}. That parameter's type is no API. */
+    public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
+            Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings, WorkloadSupply supply) {
         Closing closing = new Closing();
         try {
-            return start(closing, place, config, time, clock, events, leadership, warnings);
+            return start(closing, place, config, time, clock, events, leadership, warnings, supply);
         } catch (RuntimeException e) {
             closing.close();
             throw e;
@@ -116,16 +132,18 @@ public final class RunningController implements AutoCloseable {
     }
 
     private static RunningController start(Closing closing, Place place, HighlanderConfig config, TimeSource time,
-            InstantSource clock, Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings) {
+            InstantSource clock, Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings,
+            WorkloadSupply supply) {
         Closing afterHandOver = closing.add("after-hand-over", new Closing());
         HighlanderMetrics metrics = new HighlanderMetrics(place.store().type() == StorageType.REDIS);
         ConfiguredCertificate.exportExpiry(ConfiguredCertificate.of(config), metrics.registry());
         // The console starts after the components that notify it, so this listener is set later.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
+        closing.add("workload-supply", (AutoCloseable) supply::disconnect);
         SingletonController controller = closing.add("controller", SingletonController.start(config,
                 place.alone() || config.allNamespaces(), place.singleServer(), place.client(), place.store(), time,
                 clock, metrics,
-                leadership, () -> changed.get().run(), warnings));
+                leadership, () -> changed.get().run(), warnings, supply));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
                     events.accept(event);
@@ -134,6 +152,7 @@ public final class RunningController implements AutoCloseable {
         ShardWatch shards = closing.add("shards",
                 new ShardWatch(place.client(), config.namespace(), clock, () -> changed.get().run()));
         ControllerView view = new ControllerView(config, controller, recent, shards, place.trouble(), clock);
+        view.whyNotLead(supply::whyNotLead);
         Console console = closing.add("console",
                 console(config, view, new ControllerOrders(controller.workloads()), metrics, clock));
         changed.set(console::changed);
@@ -154,7 +173,7 @@ public final class RunningController implements AutoCloseable {
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
         return new RunningController(closing, afterHandOver, place.client(), controller, view, console,
-                consoleUrl, notifications, problems);
+                consoleUrl, notifications, problems, supply);
     }
 
     /** The elector logs a denied request like an unreachable store. This adds the missing RBAC rule. */
@@ -209,13 +228,15 @@ public final class RunningController implements AutoCloseable {
                                 line);
                     })));
             view.configuration(watch::view);
+            view.filesNotInForce(() -> watch.pendingRemoval().or(supply::mismatch));
+            reloads = new ReloadHandler(watch, supply, this::leaderHasSameFiles, controller.workloads(), time);
             watch.refuseIfInvalid();
             Hangup.reloads(watch::reload);
             followed = watch::followed;
         }
         if (controller.store().type() != StorageType.MEMORY) {
             MismatchWatch peers = afterHandOver.add("configuration-mismatch",
-                    new MismatchWatch(client, followed, time, mismatch -> {
+                    new MismatchWatch(client, followed, () -> supply.savedFiles().isPresent(), time, mismatch -> {
                         view.configMismatch(mismatch);
                         String line = mismatch
                                 .orElse("no controller of the tenant has a different configuration file any more");
@@ -223,6 +244,7 @@ public final class RunningController implements AutoCloseable {
                         record(events, config, mismatch.isPresent(),
                                 mismatch.isPresent() ? "ConfigurationMismatch" : "ConfigurationMatches", line);
                     }));
+            mismatches = Optional.of(peers);
             PeerControllers standbys = afterHandOver.add("standbys",
                     new PeerControllers(client, config.tenant(), config.id(), peers::registered));
             view.standbys(standbys::list);
@@ -236,7 +258,22 @@ public final class RunningController implements AutoCloseable {
 
     private void apply(LoadedConfig reloaded) {
         notifications.configure(reloaded.config().notifications());
-        controller.configure(reloaded.config());
+        supply.accept(reloaded);
+    }
+
+    private boolean leaderHasSameFiles() {
+        String leader = controller.leader().orElse("");
+        return controller.ownership().isPresent() || mismatches.filter(peers -> peers.agreesWith(leader)).isPresent();
+    }
+
+    /** Serves {@code highlander reload} on a socket, after {@link #follow}. A failure is only logged: programs must also run with a full disk. */
+    public void serveReloads(Path socket) {
+        try {
+            closing.add("reload", ReloadSocket.listen(socket, reloads));
+        } catch (IOException e) {
+            LOG.warn("cannot serve `highlander reload`, so use SIGHUP socket=\"{}\" error=\"{}\"", socket,
+                    e.toString());
+        }
     }
 
     /** Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API. */

@@ -40,10 +40,14 @@ final class ServerProblems {
         return problems;
     }
 
-    /** Gives only the line: the error quotes the file, which can hold secrets. */
+    /** Gives only the file and the line: the error quotes the file, which can hold secrets. */
     private static String rejection(ConfigurationView view) {
-        Matcher line = Pattern.compile(Pattern.quote(view.file()) + ":(\\d+)").matcher(view.refused());
-        return view.file() + " is rejected" + (line.find() ? " at line " + line.group(1) : "")
+        Matcher error = Pattern
+                .compile("(?m)^ *(" + Pattern.quote(view.file()) + "|[^:\\n]+\\.ya?ml)(?::(\\d+):\\d+)?: (?!warning: )")
+                .matcher(view.refused());
+        boolean found = error.find();
+        return (found ? error.group(1) : view.file()) + " is rejected"
+                + (found && error.group(2) != null ? " at line " + error.group(2) : "")
                 + ", and the last accepted file is in use; `highlander status` shows why";
     }
 }

@@ -1,5 +1,8 @@
 package dev.highlander.app.controller;
 
+import dev.highlander.app.internal.deploy.LocalWorkloads;
+import dev.highlander.app.internal.deploy.WorkloadSet;
+import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
@@ -80,13 +83,13 @@ public final class SingletonController implements AutoCloseable {
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
             Consumer<String> announce, Runnable changed) {
         return start(config, alone, false, client, store, time, clock, metrics, announce, changed,
-                new WorkloadListener() {});
+                new WorkloadListener() {}, LocalWorkloads.of(config));
     }
 
     static SingletonController start(HighlanderConfig config, boolean alone, boolean singleServer,
             KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
-            Consumer<String> announce, Runnable changed, WorkloadListener warnings) {
+            Consumer<String> announce, Runnable changed, WorkloadListener warnings, WorkloadSupply supply) {
         WorkloadSettings settings = WorkloadSettings.of(
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant(),
                         GuardStoreUrl.of(config, store)),
@@ -96,14 +99,20 @@ public final class SingletonController implements AutoCloseable {
                 .withGuard(GuardImage.withArchitecture(config));
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
-        WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,
+        WorkloadSet first = supply.current();
+        WorkloadController workloads = WorkloadController.start(client, settings, first.workloads(), clock, time,
                 new WorkloadMetrics(metrics, warnings, changed,
                         () -> started.get().flatMap(self -> self.clusters).ifPresent(ActiveClusterWatch::wake),
                         (seen, why) -> {
                             announce.accept("was fenced by the API server: " + why);
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
-        workloads.pruneFileWorkloads(config.removesUnlisted());
+        workloads.configuredSince(first.savedAt());
+        workloads.pruneFileWorkloads(first.prune());
+        Runnable stepDown = () -> {
+            CompletableFuture<Void> _ = candidate.thenAccept(Elector::handOver);
+        };
+        supply.connect(next -> configure(workloads, next), stepDown);
         Clusters.podNamespace(client).ifPresent(workloads::runsIn);
         workloads.readImagesFrom(GuardImage.registries(config.guard().registries()));
         // Warms up the connection and the classes that a new leader needs to raise the fence.
@@ -142,10 +151,11 @@ public final class SingletonController implements AutoCloseable {
         workloads.trackConnection(reach::connectedSince);
         // Taking the lease without being able to act would only keep it from a controller that can.
         LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ActiveClusterWatch::affinity).orElse(leases),
-                config.leader().renewInterval(), () -> reach.trouble().isPresent());
+                config.leader().renewInterval(), () -> reach.trouble().isPresent() || supply.whyNotLead().isPresent());
         Elector elector = Elector.start(election, ElectorContext.of(candidacy, time)
                 .withFence(store.fence()),
-                new LeaderCallbacks(workloads, clusters, history, stepDownNotice(config, client, store), announce,
+                new LeaderCallbacks(workloads, supply, stepDown, clusters, history,
+                        stepDownNotice(config, client, store), announce,
                         changed));
         candidate.complete(elector);
         store.place().onElsewhere(elector::handOver);
@@ -216,12 +226,13 @@ public final class SingletonController implements AutoCloseable {
     }
 
     /** Takes the workloads of a changed file. Pruning is never on while they are incomplete. */
-    void configure(HighlanderConfig config) {
-        if (!config.removesUnlisted()) {
+    private static void configure(WorkloadController workloads, WorkloadSet next) {
+        if (!next.prune()) {
             workloads.pruneFileWorkloads(false);
         }
-        workloads.configure(config.workloads());
-        if (config.removesUnlisted()) {
+        workloads.configuredSince(next.savedAt());
+        workloads.configure(next.workloads());
+        if (next.prune()) {
             workloads.pruneFileWorkloads(true);
         }
     }

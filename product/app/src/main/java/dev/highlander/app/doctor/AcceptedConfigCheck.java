@@ -3,7 +3,7 @@ package dev.highlander.app.doctor;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.server.AcceptedConfig;
-import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.config.LoadedConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,17 +13,20 @@ import java.util.Map;
 record AcceptedConfigCheck(Path dataDirectory, Path file) implements Check {
     @Override
     public List<Finding> run() {
-        Path copy = new AcceptedConfig(dataDirectory).path();
+        AcceptedConfig accepted = new AcceptedConfig(dataDirectory);
+        Path copy = accepted.path();
         if (!Files.exists(copy)) {
             return List
                     .of(Finding.skip("up has no copy of " + file, "`highlander status` shows whether it is accepted"));
         }
-        if (ConfigReader.digest(file).equals(ConfigReader.digest(copy))) {
+        if (accepted.matches(file)) {
             return List.of(Finding.ok(file + " is accepted"));
         }
         try {
-            var _ = Configuration.load(file, Map.of());
-            return List.of(Finding.warn(file + " differs from the last accepted file, " + copy,
+            LoadedConfig loaded = Configuration.load(file, Map.of());
+            return List.of(Finding.warn(
+                    file + (loaded.files().include().isPresent() ? ", or one that it includes," : "")
+                            + " differs from the last accepted file, " + copy,
                     "`highlander status` shows whether it is rejected, and why"));
         } catch (UserError e) {
             return List.of(

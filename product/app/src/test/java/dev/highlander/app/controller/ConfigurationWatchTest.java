@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Configuration;
+import dev.highlander.app.internal.server.PrivateFiles;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -196,6 +199,32 @@ class ConfigurationWatchTest {
         poll(2);
         assertThat(followed).containsExactly(List.of("a", "b"));
         assertThat(pruning).containsExactly(true);
+    }
+
+    @Test
+    void aRemovalFromAnIncludedFileWaitsForAReloadSoThatAWorkloadCanMove() throws IOException {
+        Files.writeString(file, "include: up.d");
+        poll(2);
+        assertThat(watch.view().orElseThrow().refused()).contains("there is no folder");
+        Path included = Files.createDirectory(folder.resolve("up.d"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        poll(2);
+        assertThat(watch.view().orElseThrow().refused()).contains("this file has no `workloads`");
+        PrivateFiles.replace(included.resolve("first.yaml"), ONE.getBytes(StandardCharsets.UTF_8));
+        poll(2);
+
+        Files.move(included.resolve("first.yaml"), folder.resolve("aside"));
+        poll(2);
+        assertThat(watch.pendingRemoval()).get().asString().contains("process default/a", "first.yaml:3");
+        Files.move(folder.resolve("aside"), included.resolve("second.yaml"));
+        poll(2);
+        assertThat(watch.pendingRemoval()).isEmpty();
+
+        Files.delete(included.resolve("second.yaml"));
+        poll(2);
+        assertThat(watch.reload()).isTrue();
+        assertThat(followed).containsExactly(List.of("a", "b"), List.of("a", "b"), List.of());
+        assertThat(pruning).containsOnly(true);
     }
 
     /** Advances the clock by this many seconds, with one poll of the file in each. */

@@ -6,47 +6,62 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.Truncation;
-import java.util.HashMap;
+import dev.highlander.resources.internal.config.WorkloadFile;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** How the workloads of two config files differ. */
-public record WorkloadChanges(long added, List<Workload> changed, long removed) {
+/** How two sets of workloads differ. */
+public record WorkloadChanges(List<Workload> added, List<Workload> changed, List<Workload> removed) {
     /**
-     * Compares a file with its predecessor.
+     * Compares a configuration with its predecessor.
      *
-     * @throws UserError if the file looks cut off, and the cut would remove or change a workload
+     * @throws UserError if its file looks cut off, and the cut would remove or change a workload
      */
     public static WorkloadChanges checked(LoadedConfig before, LoadedConfig after) {
         WorkloadChanges changes = between(before.config().workloads(), after.config().workloads());
-        Optional<Truncation> cut = after.truncation().filter(changes::explainedBy);
-        if (cut.isPresent()) {
-            throw new UserError(cut.get().problem().toString());
+        Truncation cut = after.truncation().orElse(null);
+        // A file with `include` and no `workloads` is complete, unless it has just lost its own.
+        int intended = after.config().workloadsComplete() ? changes.removedFromIncluded(before).size() : 0;
+        if (cut != null && (changes.removed.size() > intended || changes.changesLastEntry(cut))) {
+            throw new UserError(cut.problem().toString());
         }
         return changes;
     }
 
-    private static WorkloadChanges between(List<Workload> before, List<Workload> after) {
-        Map<WorkloadKey, Workload> old = new HashMap<>();
+    public static WorkloadChanges between(List<Workload> before, List<Workload> after) {
+        Map<WorkloadKey, Workload> old = new LinkedHashMap<>();
         before.forEach(workload -> old.put(workload.key(), workload));
-        long added = after.stream().filter(workload -> !old.containsKey(workload.key())).count();
-        List<Workload> changed = after.stream().filter(workload -> {
-            Workload was = old.get(workload.key());
-            return was != null
-                    && !(was.spec().equals(workload.spec()) && was.reference().equals(workload.reference()));
-        }).toList();
-        return new WorkloadChanges(added, changed, before.size() - (after.size() - added));
+        List<Workload> added = new ArrayList<>();
+        List<Workload> changed = new ArrayList<>();
+        for (Workload workload : after) {
+            Workload was = old.remove(workload.key());
+            if (was == null) {
+                added.add(workload);
+            } else if (!was.spec().equals(workload.spec()) || !was.reference().equals(workload.reference())) {
+                changed.add(workload);
+            }
+        }
+        return new WorkloadChanges(added, changed, List.copyOf(old.values()));
     }
 
-    /** Whether a truncated file could have caused these changes. */
-    private boolean explainedBy(Truncation cut) {
-        return removed > 0 || cut.entry().map(Origin.ConfigFile::new)
+    /** The removed workloads that were in an included file. */
+    public List<Workload> removedFromIncluded(LoadedConfig before) {
+        Set<WorkloadKey> keys = removed.stream().map(Workload::key).collect(Collectors.toSet());
+        return before.files().all().stream().filter(WorkloadFile::isIncluded).flatMap(file -> file.workloads().stream())
+                .filter(workload -> keys.contains(workload.key())).toList();
+    }
+
+    private boolean changesLastEntry(Truncation cut) {
+        return cut.entry().map(Origin.ConfigFile::new)
                 .filter(last -> changed.stream().anyMatch(workload -> workload.origin().equals(last))).isPresent();
     }
 
     @Override
     public String toString() {
-        return "workloads added " + added + ", changed " + changed.size() + ", removed " + removed;
+        return "workloads added " + added.size() + ", changed " + changed.size() + ", removed " + removed.size();
     }
 }

@@ -1,0 +1,194 @@
+package dev.highlander.app.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.app.ConfigOptions;
+import dev.highlander.app.internal.deploy.WorkloadSet;
+import dev.highlander.app.internal.saved.SharedWorkloads;
+import dev.highlander.app.internal.server.AcceptedConfig;
+import dev.highlander.app.internal.server.PrivateFiles;
+import dev.highlander.controlplane.apiserver.ApiServer;
+import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
+import dev.highlander.controlplane.client.LocalClients;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.memory.MemoryStore;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.internal.config.WorkloadFile;
+import dev.highlander.testkit.ManualTime;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Servers with files of their own on one API server. {@code scripts/three-servers --deployments} runs real ones. */
+class SavedWorkloadsTest {
+    @TempDir
+    Path folder;
+
+    @AutoClose
+    private final Store store = MemoryStore.open(StoreOptions.defaults());
+    @AutoClose
+    private final ApiServer api = ApiServer.over(store, ApiServerOptions.defaults(new ManualTime()));
+    @AutoClose
+    private final KubernetesClient client = EmbeddedCluster
+            .client(new LocalClients(api.handler(), new KubernetesSerialization()), "test");
+    private final ManualTime time = new ManualTime();
+
+    @Test
+    void aServerThatMissedADeploymentLeadsWithTheSavedWorkloads() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        assertThat(deploy(one, "one", "shop.yaml", "new")).isEmpty();
+        one.endTerm();
+
+        SharedWorkloads two = start("two");
+        assertThat(two.beginTerm()).isTrue();
+        assertThat(names(two)).containsExactly("new");
+        assertThat(two.current().prune()).isTrue();
+        assertThat(deploy(two, "two", "blog.yaml", "blog")).as("another app's file").isEmpty();
+        assertThat(deploy(two, "two", "shop.yaml", "mine")).contains("reload --force shop.yaml");
+        assertThat(names(two)).containsExactly("new", "blog");
+        assertThat(two.deploy(Set.of("shop.yaml"), true, false)).isEmpty();
+        assertThat(names(two)).containsExactly("blog", "mine");
+    }
+
+    @Test
+    void anEditOnAStandbyIsInForceOnceTheLeaderHasIt() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        SharedWorkloads two = start("two");
+        assertThat(deploy(two, "two", "shop.yaml", "new")).contains("no leader has applied");
+        assertThat(one.beginTerm()).isTrue();
+        assertThat(names(one)).containsExactly("new");
+        assertThat(two.deploy(Set.of(), false, false)).isEmpty();
+    }
+
+    @Test
+    void savedWorkloadsAreReadAsTheirFileWas() throws IOException {
+        write("one", "shop.yaml", "a, namespace: shop, env: {MODE: 0644, FLAG: yes, NONE: 'null'}, maxRestarts: 010");
+        assertThat(start("one").beginTerm()).isTrue();
+        write("two", "shop.yaml", "other");
+        WorkloadSet joined = start("two").current();
+        assertThat(joined.workloads()).isEqualTo(load("one").config().workloads());
+        assertThat(joined.savedAt().values()).containsExactly(time.clock().instant());
+        assertThat(client.namespaces().withName("shop").get()).isNotNull();
+    }
+
+    @Test
+    void aMergedSetWithOneNameTwiceIsNotSaved() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        assertThat(deploy(one, "one", "shop.yaml", "worker")).isEmpty();
+        assertThat(deploy(start("two"), "two", "blog.yaml", "worker")).contains("cannot save", "blog.yaml:1",
+                "shop.yaml:1");
+    }
+
+    @Test
+    void aServerDoesNotLeadWithAnUnreadableSetUntilItIsReplaced() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        client.secrets().inNamespace("kube-system").withName("highlander-workloads-default")
+                .edit(secret -> secret.edit().addToData("workloads.json.gz", "AAAA").build());
+        assertThat(one.beginTerm()).isFalse();
+        assertThat(one.whyNotLead()).get().asString().contains("reload --force up.yaml");
+        assertThat(one.deploy(Set.of(WorkloadFile.MAIN), true, false)).isEmpty();
+        assertThat(names(start("two"))).containsExactly("old");
+    }
+
+    @Test
+    void anOldServerBlocksTheFirstSaveAndIncludedFiles() throws IOException {
+        Node old = client.resource(node("old")).create();
+        client.resource(old.edit().withNewStatus().withNewNodeInfo().withKubeletVersion("v1.34.0+highlander-0.8.0")
+                .endNodeInfo().endStatus().build())
+                .updateStatus();
+        write("one", "shop.yaml", "a");
+        SharedWorkloads one = start("one");
+        assertThat(one.beginTerm()).isTrue();
+        assertThat(one.deploy(Set.of("shop.yaml"), true, true)).get().asString().endsWith("older than 0.9.0: old");
+        assertThat(names(one)).isEmpty();
+        assertThat(one.savedFiles()).isEmpty();
+
+        client.resource(old).delete();
+        assertThat(one.deploy(Set.of(), false, true)).isEmpty();
+        assertThat(names(one)).containsExactly("a");
+    }
+
+    @Test
+    void aStartFromTheFallbackCopySavesNothing() throws IOException {
+        write("one", "shop.yaml", "old");
+        new AcceptedConfig(folder.resolve("one")).save(load("one"));
+        write("one", "shop.yaml", "new");
+        assertThat(start("one").beginTerm()).isTrue();
+        write("one", "shop.yaml", "NOT_A_NAME");
+        assertThat(load("one").config().workloads()).extracting(workload -> workload.key().name())
+                .containsExactly("old");
+        assertThat(names(start("one"))).containsExactly("new");
+    }
+
+    @Test
+    void removingTheOnlyCurrentServerWarnsThatOutdatedFilesWinAtAStart() throws IOException {
+        assertThat(deploy(twoServersWith("old"), "one", "shop.yaml", "new")).isEmpty();
+        SharedWorkloads two = start("two");
+        assertThat(new ServerMaintenance(client, "two", new ClockOffsets(time, time.clock()), _ -> false).remove("one",
+                true))
+                .contains("outdated files win");
+        assertThat(two.beginTerm()).isTrue();
+        assertThat(names(two)).containsExactly("new");
+        assertThat(names(start("two"))).containsExactly("old");
+    }
+
+    /** Returns the first, which leads. The second is off. */
+    private SharedWorkloads twoServersWith(String worker) throws IOException {
+        write("one", "shop.yaml", worker);
+        write("two", "shop.yaml", worker);
+        SharedWorkloads one = start("one");
+        assertThat(one.beginTerm()).isTrue();
+        start("two").disconnect();
+        return one;
+    }
+
+    private SharedWorkloads start(String server) {
+        if (client.nodes().withName(server).get() == null) {
+            client.resource(node(server)).create();
+        }
+        return new SharedWorkloads(client,
+                new SharedWorkloads.Server(server, folder.resolve(server), true, ZoneOffset.UTC), load(server), time,
+                time.clock());
+    }
+
+    private String deploy(SharedWorkloads supply, String server, String file, String worker) throws IOException {
+        write(server, file, worker);
+        supply.accept(load(server));
+        return supply.deploy(Set.of(file), false, false).orElse("");
+    }
+
+    private void write(String server, String file, String worker) throws IOException {
+        Path included = Files.createDirectories(folder.resolve(server).resolve("up.d"),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.writeString(included.resolveSibling("up.yaml"), "include: up.d");
+        PrivateFiles.replace(included.resolve(file),
+                ("workloads: {processes: [{image: app, name: " + worker + "}]}").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private LoadedConfig load(String server) {
+        return new AcceptedConfig(folder.resolve(server)).loadOrFallBack(folder.resolve(server).resolve("up.yaml"),
+                new ConfigOptions(), Map.of());
+    }
+
+    private static Node node(String name) {
+        return new NodeBuilder().withNewMetadata().withName(name).endMetadata().build();
+    }
+
+    private static List<String> names(SharedWorkloads supply) {
+        return supply.current().workloads().stream().map(workload -> workload.key().name()).toList();
+    }
+}
