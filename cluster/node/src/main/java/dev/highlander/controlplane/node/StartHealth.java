@@ -45,7 +45,8 @@ final class StartHealth {
         }
         try {
             // After an error, ext4 refuses this although it is still mounted as writable.
-            FileChannel.open(directory.resolve("write-check"), StandardOpenOption.CREATE, StandardOpenOption.WRITE).close();
+            FileChannel.open(directory.resolve("write-check"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                    .close();
         } catch (IOException e) {
             return MachineFaults.describe(e);
         }
