@@ -51,7 +51,7 @@ groups:
           summary: No controller leads tenant {{ $labels.tenant }}
           description: >-
             For a minute no controller that Prometheus reaches has led. Running pods continue, but nothing is started, replaced or moved.
-            See "nobody leads" in docs/operations.md.
+            `highlander status` shows the error. See "nobody leads" in docs/operations.md.
       - alert: HighlanderTwoLeaders
         expr: >-
           sum by (job, tenant) (k8_highlander_is_leader) > 1
@@ -64,7 +64,7 @@ groups:
           summary: Several controllers of tenant {{ $labels.tenant }} believe that they lead
           description: >-
             Fencing keeps the older one from changing anything that the newer one has written. Most likely they use different stores.
-            See "two lead" in docs/operations.md.
+            Compare the line `ownership` at the start of their logs. See "two lead" in docs/operations.md.
       - alert: HighlanderAbsent
         expr: absent(k8_highlander_is_leader)
         for: 5m
@@ -95,7 +95,8 @@ groups:
           summary: Leadership of tenant {{ $labels.tenant }} is flapping
           description: >-
             {{ $value | printf "%.0f" }} times within a quarter of an hour. The store answers too slowly, or the controllers get too little
-            CPU, for the lease's TTL. See "leadership moves again and again" in docs/operations.md.
+            CPU, for the lease's TTL. `highlander history` lists the changes, and a former leader's log has the cause, at `event=degraded`.
+            See "leadership moves again and again" in docs/operations.md.
       - alert: HighlanderStoreFails
         expr: sum by (job, tenant, error_type) (rate(k8_highlander_db_errors_total[5m])) > 0
         for: 5m
@@ -103,7 +104,7 @@ groups:
           severity: warning
         annotations:
           summary: Requests to the lease store fail ({{ $labels.error_type }})
-          description: If it does so for longer than the lease lasts, the leader stops.
+          description: If they fail for longer than the lease lasts, the leader stops. `highlander status` shows a current error, and the controllers' logs earlier ones.
       - alert: HighlanderEpochsLost
         expr: increase(k8_highlander_failover_errors_total[10m]) > 0
         labels:
@@ -111,7 +112,8 @@ groups:
         annotations:
           summary: The lease store has lost its epochs
           description: >-
-            The fence has a higher epoch than the store, so nobody leads for one lease. Check the store's persistence.
+            The fence has a higher epoch than the store, so nobody leads for one lease. Run `highlander doctor` where a controller runs,
+            with its options, to check the store's persistence. Controllers that use different stores also cause this.
             See "the store has lost its data" in docs/operations.md.
       - alert: HighlanderClusterUnreachable
         expr: last_over_time(k8_highlander_cluster_health[90s]) == 0
@@ -162,7 +164,7 @@ groups:
           severity: warning
         annotations:
           summary: "Cron job {{ $labels.namespace }}/{{ $labels.name }} has had no success for too long"
-          description: "Its runs fail or hang, or it was left suspended. `highlander runs {{ $labels.namespace }}/{{ $labels.name }}` lists them."
+          description: "Its runs fail or hang, or it was left suspended. `highlander describe {{ $labels.namespace }}/{{ $labels.name }}` says which."
       - alert: HighlanderCronRunLost
         expr: max_over_time(workload:k8_highlander_workload_errors:increase1m{error_type=~"missed-schedule|run-failed"}[9m]) > 0
         labels:
@@ -246,6 +248,7 @@ groups:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} lost its lease ({{ $labels.cause }})"
           description: >-
             The program was stopped and started again. `highlander describe {{ $labels.namespace }}/{{ $labels.name }}` shows the pods and the outage.
+            If the old holder's pod still exists, `kubectl logs -n {{ $labels.namespace }} POD -c highlander-guard` shows its errors.
       - alert: HighlanderGuardAtRisk
         expr: >-
           max without (instance, pod, node) (k8_highlander_guard_at_risk == 1)
@@ -279,7 +282,8 @@ groups:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} runs on its witnesses"
           description: >-
             Its holder cannot renew the lease, and stops when the outage tolerance ends. `highlander describe {{ $labels.namespace }}/{{ $labels.name }}`
-            names the pod and its node; check their connection to the API server.
+            names the pod and its node. `highlander logs {{ $labels.namespace }}/{{ $labels.name }} -c highlander-guard` shows the error,
+            if the API server and that node can be reached.
       - alert: HighlanderGuardAwaitingWitnesses
         expr: >-
           max without (instance, pod, node) (k8_highlander_guard_awaiting_witnesses == 1)
@@ -298,7 +302,9 @@ groups:
           severity: warning
         annotations:
           summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has dead letters
-          description: Objects are unprocessed after all attempts. `highlander shards get` shows why, and `highlander shards retry` tries them again.
+          description: >-
+            Objects are unprocessed after all attempts. `highlander shards get {{ $labels.config }} -n {{ $labels.namespace }}` shows why, and
+            `highlander shards retry {{ $labels.config }} -n {{ $labels.namespace }}` tries them again.
       - alert: HighlanderShardMoveStuck
         expr: max by (namespace, config) (last_over_time(shard_controller_moves_in_flight[2m])) > 0
         for: 15m
@@ -306,7 +312,9 @@ groups:
           severity: warning
         annotations:
           summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has been moving keys for 15 minutes
-          description: A task does not end, or a worker does not respond. `highlander shards get` names the oldest waiting object.
+          description: >-
+            Most likely a task does not end. `highlander shards get {{ $labels.config }} -n {{ $labels.namespace }}`
+            names the oldest waiting object and its worker.
       - alert: HighlanderShardWorkerCannotRead
         expr: max by (namespace, config) (last_over_time(shard_controller_worker_cannot_read[2m])) > 0
         for: 5m
@@ -314,7 +322,8 @@ groups:
           severity: warning
         annotations:
           summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has a worker that cannot read its objects
-          description: The other workers, if any, have its share. `highlander shards get` shows the error.
+          description: >-
+            The other workers, if any, have its share. `highlander shards get {{ $labels.config }} -n {{ $labels.namespace }}` shows the error.
       - alert: HighlanderConfigurationRefused
         expr: last_over_time(k8_highlander_config_last_reload_successful[2m]) == 0
         for: 5m
@@ -322,7 +331,7 @@ groups:
           severity: warning
         annotations:
           summary: The changed configuration was rejected
-          description: /status and the log name the error. The previous configuration stays in force until it is fixed.
+          description: On controller {{ $labels.instance }}, `highlander status` and the log name the error. The previous configuration stays in force until it is fixed.
       - alert: HighlanderConfigurationsDiffer
         expr: last_over_time(k8_highlander_config_mismatch[2m]) == 1
         for: 5m
@@ -330,14 +339,16 @@ groups:
           severity: warning
         annotations:
           summary: The controllers of tenant {{ $labels.tenant }} have different files
-          description: A change of leaders would change the workloads. /status names the controllers that differ.
+          description: A change of leaders would change the workloads. `highlander status` names the controllers that differ.
       - alert: HighlanderRaftLogFailed
         expr: max_over_time(k8_highlander_raft_log_failed[2m]) == 1
         labels:
           severity: critical
         annotations:
           summary: Controller {{ $labels.instance }} cannot write its Raft log
-          description: Its disk has failed, is hung or is too slow. Its /readyz and log have the cause.
+          description: >-
+            Its disk is full, has failed, is hung or is too slow.
+            `highlander status --url URL`, with this controller's URL, shows the cause. So do its /readyz and its log.
       - alert: HighlanderRaftMemberLagging
         expr: >-
           max by (job, tenant, member) (k8_highlander_raft_member_lag_entries) > 100
@@ -347,7 +358,9 @@ groups:
           severity: warning
         annotations:
           summary: Controller {{ $labels.member }} lags behind its Raft group
-          description: Check its disk and network, and `highlander raft status`.
+          description: >-
+            `highlander raft status`, run in a controller's pod, shows whether it responds.
+            If it does, `highlander status --url URL`, with the lagging controller's URL, shows whether its disk is hung or too slow.
       - alert: HighlanderRaftMemberSilent
         expr: >-
           max without (instance, pod, node) (k8_highlander_raft_member_silent_seconds) > 60
@@ -357,4 +370,6 @@ groups:
           severity: warning
         annotations:
           summary: Controller {{ $labels.member }} does not respond to its Raft leader
-          description: The group tolerates one failure less while it is down.
+          description: >-
+            The group tolerates one failure less while it is down. `highlander raft status`, run in another controller's pod,
+            shows whether it refuses connections, times out or cannot write its log.

@@ -17,7 +17,7 @@ tests:
       - {eval_time: 5m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 12m30s
         alertname: HighlanderNoLeader
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "No controller leads tenant default", description: 'For a minute no controller that Prometheus reaches has led. Running pods continue, but nothing is started, replaced or moved. See "nobody leads" in docs/operations.md.'}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default}, exp_annotations: {summary: "No controller leads tenant default", description: 'For a minute no controller that Prometheus reaches has led. Running pods continue, but nothing is started, replaced or moved. `highlander status` shows the error. See "nobody leads" in docs/operations.md.'}}]
       - {eval_time: 20m, alertname: HighlanderNoLeader, exp_alerts: []}
       - eval_time: 10m
         alertname: HighlanderWorkloadUnhealthy
@@ -44,11 +44,11 @@ tests:
     alert_rule_test:
       - eval_time: 3m
         alertname: HighlanderRaftLogFailed
-        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default, instance: b}, exp_annotations: {summary: "Controller b cannot write its Raft log", description: "Its disk has failed, is hung or is too slow. Its /readyz and log have the cause."}}]
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default, instance: b}, exp_annotations: {summary: "Controller b cannot write its Raft log", description: "Its disk is full, has failed, is hung or is too slow. `highlander status --url URL`, with this controller's URL, shows the cause. So do its /readyz and its log."}}]
       - {eval_time: 16m, alertname: HighlanderRaftLogFailed, exp_alerts: []}
       - eval_time: 11m
         alertname: HighlanderRaftMemberLagging
-        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, member: b}, exp_annotations: {summary: "Controller b lags behind its Raft group", description: "Check its disk and network, and `highlander raft status`."}}]
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, member: b}, exp_annotations: {summary: "Controller b lags behind its Raft group", description: "`highlander raft status`, run in a controller's pod, shows whether it responds. If it does, `highlander status --url URL`, with the lagging controller's URL, shows whether its disk is hung or too slow."}}]
       - {eval_time: 16m, alertname: HighlanderRaftMemberLagging, exp_alerts: []}
   # The leader changes after three minutes. "brief" fails over within 90 s, and only a standby takes "stale" for vacant.
   - interval: 30s
@@ -87,15 +87,15 @@ tests:
       - {eval_time: 4m, alertname: HighlanderShardDeadLetters, exp_alerts: []}
       - eval_time: 16m
         alertname: HighlanderShardDeadLetters
-        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has dead letters", description: "Objects are unprocessed after all attempts. `highlander shards get` shows why, and `highlander shards retry` tries them again."}}]
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has dead letters", description: "Objects are unprocessed after all attempts. `highlander shards get c -n n` shows why, and `highlander shards retry c -n n` tries them again."}}]
       - {eval_time: 4m, alertname: HighlanderShardMoveStuck, exp_alerts: []}
       - eval_time: 16m
         alertname: HighlanderShardMoveStuck
-        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has been moving keys for 15 minutes", description: "A task does not end, or a worker does not respond. `highlander shards get` names the oldest waiting object."}}]
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has been moving keys for 15 minutes", description: "Most likely a task does not end. `highlander shards get c -n n` names the oldest waiting object and its worker."}}]
       - {eval_time: 4m, alertname: HighlanderShardWorkerCannotRead, exp_alerts: []}
       - eval_time: 16m
         alertname: HighlanderShardWorkerCannotRead
-        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has a worker that cannot read its objects", description: "The other workers, if any, have its share. `highlander shards get` shows the error."}}]
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has a worker that cannot read its objects", description: "The other workers, if any, have its share. `highlander shards get c -n n` shows the error."}}]
   # A pause has an alert of its own.
   - interval: 30s
     input_series:
