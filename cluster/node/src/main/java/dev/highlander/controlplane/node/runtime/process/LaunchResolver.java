@@ -93,7 +93,9 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
 
     /** The guard's own processes get nothing of the app's, such as its {@code PATH}. */
     private Map<String, String> inheritedBy(Launch launch) {
-        return GuardContainers.isOnHost(launch, SharedAgent.AGENT) ? Map.of() : inherited.get();
+        boolean isGuard = GuardContainers.isOnHost(launch, SharedAgent.AGENT)
+                || GuardContainers.isOnHost(launch, SharedAgent.INSTALLER);
+        return isGuard ? Map.of() : inherited.get();
     }
 
     private Map<String, String> hostVariables(HostProgram host, Map<String, String> ofNode, Account account,
