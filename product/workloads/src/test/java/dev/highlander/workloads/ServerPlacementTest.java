@@ -82,6 +82,19 @@ class ServerPlacementTest {
         assertThat(run().attempts()).extracting(Attempt::server).containsExactly("two");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Forbid", "Allow"})
+    void anUnclaimedRunOfARemovedJobDoesNotHoldUpANewJob(String policy) {
+        startRun("concurrencyPolicy: " + policy);
+        Pod unclaimed = bind(nextPod(), "one");
+
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB, "{name: next, command: [other], schedule: '@yearly'}"));
+
+        await().atMost(LONG_WAIT).until(() -> !cluster.status("next").nextScheduleTime().isEmpty()
+                && cluster.all(CronJob.class).stream().anyMatch(job -> job.getMetadata().getName().equals("next")));
+        assertThat(cluster.client.resource(unclaimed).get()).isNull();
+    }
+
     @Test
     void aClaimedRunStaysOnItsSilentServer() {
         startRun("concurrencyPolicy: Allow");

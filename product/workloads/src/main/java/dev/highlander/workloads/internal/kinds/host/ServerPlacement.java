@@ -102,6 +102,9 @@ public final class ServerPlacement {
         }
         Plan next = plan;
         for (Pod pod : snapshot.observed().pods()) {
+            if (StartClaim.isWithdrawn(pod)) {
+                finishDeletion(pod);
+            }
             if (!StartClaim.isRequired(pod) || pod.isMarkedForDeletion()) {
                 continue;
             }
@@ -129,6 +132,14 @@ public final class ServerPlacement {
             withdraw(snapshot, unclaimed, "has a fault (" + PodNotice.START_FAILING.messageOf(unclaimed) + ")");
         } else if (server != null && isSilent(server) && otherServers(unclaimed).isAnyLive()) {
             withdraw(snapshot, unclaimed, "does not answer");
+        }
+    }
+
+    /** A pod that is deleted without a claim never starts, so its removal need not wait for a server that may be off. */
+    private void finishDeletion(Pod withdrawn) {
+        Long gracePeriod = withdrawn.getMetadata().getDeletionGracePeriodSeconds();
+        if (gracePeriod != null && gracePeriod > 0) {
+            leader.api().forceDelete(withdrawn);
         }
     }
 
