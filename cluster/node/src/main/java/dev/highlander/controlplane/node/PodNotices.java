@@ -38,11 +38,16 @@ final class PodNotices {
         PodNotice.LIMITS_IGNORED.set(status, ignoredLimits(pod, runtime.lacks()));
     }
 
+    /** The guard's init containers always have limits, which the user has not asked for. */
     static String ignoredLimits(Pod pod, Set<Lack> lacks) {
-        return lacks.contains(Lack.LIMITS) && HostProgram.isIn(pod.getSpec())
-                && UnsupportedFeatures.wants(pod, Lack.LIMITS)
-                        ? "memoryLimit and cpuLimit are ignored on this server; run `up` as root with writable cgroups, or remove them"
-                        : "";
+        if (!lacks.contains(Lack.LIMITS) || !HostProgram.isIn(pod.getSpec())) {
+            return "";
+        }
+        boolean hasLimits = !PodLimits.of(pod).isEmpty()
+                || pod.getSpec().getContainers().stream().anyMatch(UnsupportedFeatures::limited);
+        return hasLimits
+                ? "memoryLimit and cpuLimit are ignored on this server; run `up` as root with writable cgroups, or remove them"
+                : "";
     }
 
     private static String remaining(List<Long> pids) {

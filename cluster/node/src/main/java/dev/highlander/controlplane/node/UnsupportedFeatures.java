@@ -40,7 +40,7 @@ final class UnsupportedFeatures {
         return String.join("; ", messages);
     }
 
-    static boolean wants(Pod pod, Lack lack) {
+    private static boolean wants(Pod pod, Lack lack) {
         return switch (lack) {
             case MOUNTS -> ClientReferences.containers(pod).stream()
                     .anyMatch(container -> hasVolumes(container) || isReadOnly(container));
@@ -61,7 +61,7 @@ final class UnsupportedFeatures {
                 && Boolean.TRUE.equals(container.getSecurityContext().getReadOnlyRootFilesystem());
     }
 
-    private static boolean limited(Container container) {
+    static boolean limited(Container container) {
         Map<String, ?> limits = container.getResources() == null ? null : container.getResources().getLimits();
         return limits != null && (limits.containsKey("memory") || limits.containsKey("cpu"));
     }

@@ -23,8 +23,9 @@ class PodNoticesTest {
 
     @Test
     void aHostProgramIsToldOnlyOfLimitsThatAreIgnored() {
-        Pod pod = NodeFixture.pod("job", "true").editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true").endSpec()
-                .build();
+        Pod pod = NodeFixture.pod("job", "true").editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
+                .addNewInitContainer().withName("highlander-guard").withNewResources()
+                .addToLimits("memory", new Quantity("128Mi")).endResources().endInitContainer().endSpec().build();
         assertThat(PodNotices.ignoredLimits(pod, Set.of(Lack.LIMITS))).isEmpty();
 
         pod.getSpec().getContainers().getFirst()
