@@ -137,7 +137,7 @@ final class ConsoleHandler extends Handler.Abstract {
             sendBlocking(request, response, callback, query -> workloads.outage(path, query));
         } else if (path.equals("/api/node-loss")) {
             sendBlocking(request, response, callback, query -> workloads.nodeLoss(query));
-        } else if (path.equals(ServerRoutes.LIST)) {
+        } else if (ServerRoutes.isQuery(path)) {
             sendBlocking(request, response, callback, query -> servers.respond(path, query));
         } else if (workloads.isDetail(path)) {
             sendBlocking(request, response, callback, query -> workloads.detail(path, query));

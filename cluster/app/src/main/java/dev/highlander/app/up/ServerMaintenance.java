@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
+import dev.highlander.guard.internal.witness.UdpNetwork;
 import dev.highlander.reconcile.internal.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.cron.Run;
@@ -49,6 +50,11 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
             List<Node> nodes = client.nodes().list().getItems();
             return nodes.stream().map(node -> server(node, nodes)).sorted(Comparator.comparing(Server::name)).toList();
         });
+    }
+
+    @Override
+    public List<String> stopBlockers() {
+        return call(new StopCheck(client, PeerServers::connects, new UdpNetwork())::blockers);
     }
 
     @Override
@@ -120,11 +126,14 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
     }
 
     private Program program(Pod pod, List<Node> nodes) {
-        String name = new MarkedObject(pod).workload().map(WorkloadKey::name).orElse(pod.getMetadata().getName());
         String run = runName(pod);
         boolean stopping = pod.isMarkedForDeletion();
-        return new Program(pod.getMetadata().getNamespace(), name, run, stopping,
+        return new Program(pod.getMetadata().getNamespace(), programName(pod), run, stopping,
                 run.isEmpty() && !stopping ? whyItStays(pod, nodes) : "");
+    }
+
+    static String programName(Pod pod) {
+        return new MarkedObject(pod).workload().map(WorkloadKey::name).orElse(pod.getMetadata().getName());
     }
 
     /** Empty if the worker would start on another server. */
@@ -168,7 +177,7 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
         return node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
     }
 
-    private static String readyStatus(Node node) {
+    static String readyStatus(Node node) {
         for (NodeCondition condition : requireNonNullElse(node.getStatus(), new NodeStatus()).getConditions()) {
             if (condition.getType().equals("Ready")) {
                 return condition.getStatus();

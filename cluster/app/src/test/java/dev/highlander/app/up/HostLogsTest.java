@@ -158,6 +158,8 @@ class HostLogsTest {
         assertThat(world.cli("servers", "remove", server(), "--confirm-off").err()).contains("is running");
         assertThat(world.cli("servers", "resume", server()).code()).isZero();
         assertThat(world.cli("servers").out()).containsPattern("Ready .* worker");
+        assertThat(world.cli("servers", "--wait", "--timeout", "1ms").err()).contains("gave up",
+                "there is no other server");
         assertThat(world.said()).doesNotContain("kubectl");
     }
 

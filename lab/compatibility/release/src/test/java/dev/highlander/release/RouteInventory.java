@@ -38,7 +38,7 @@ final class RouteInventory {
             "POST /api/pause", "POST /api/unpause", "GET /api/expected-outage/sample",
             "POST /api/workloads/sample/cancel", "POST /api/workloads/sample/stop", "GET /api/logs/sample?run=sample",
             "GET /api/runs/sample", "GET /api/rollout/sample", "GET /servers", "GET /api/servers",
-            "POST /api/servers/sample/drain",
+            "GET /api/servers/stop-blockers", "POST /api/servers/sample/drain",
             "POST /api/servers/sample/resume", "POST /api/servers/sample/remove?confirmOff=true",
             "POST /api/workloads/sample/backfill?from=2026-01-01T00:00:00Z&to=2026-01-02T00:00:00Z&force=true");
 

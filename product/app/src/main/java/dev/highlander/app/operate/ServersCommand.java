@@ -24,17 +24,30 @@ import picocli.CommandLine.Parameters;
     ServersCommand.Remove.class}, description = "Lists the servers with their programs, and drains or removes one.", footer = {
         "", "Examples:",
         "  highlander servers",
+        "  highlander servers --wait         waits until any one server may be stopped",
         "  highlander servers drain two      moves its workers, and waits for its runs",
         "  highlander servers resume two",
-        "", "Exit code 0, 1 if the database is unavailable, 2 if no controller can be reached."})
+        "", "Exit code 0, 1 if the database is unavailable or --wait times out, 2 if no controller can be reached."})
 public final class ServersCommand extends ConsoleCommand {
     private static final String PATH = "api/servers";
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
+    @Option(names = "--wait", description = "First wait until any one server may be stopped: all are live, and each lease lists its witnesses.")
+    boolean wait;
+
+    @Option(names = "--timeout", paramLabel = "TIME", description = "With --wait, fail after this time, and say what is missing. Default: 10m.")
+    @Nullable
+    String timeout;
+
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
+        Duration limit = WaitOptions.limit(wait, timeout);
+        StopBlockers blockers = new StopBlockers(console);
+        if (wait && !blockers.await(limit, System::nanoTime, err())) {
+            return ExitCode.SOFTWARE;
+        }
         JsonNode servers = console.get(PATH, Map.of());
         if (output.form == OutputOptions.Form.name) {
             servers.forEach(server -> out().println(server.path("name").asText()));
@@ -47,6 +60,11 @@ public final class ServersCommand extends ConsoleCommand {
                 if (!problem.isEmpty()) {
                     out().println("server " + server.path("name").asText() + " cannot start programs: " + problem);
                 }
+            }
+            out().flush();
+            if (servers.size() > 1) {
+                // Scripts read the table from standard output.
+                err().println(wait ? StopBlockers.NONE : blockers.verdict());
             }
         }
         return ExitCode.OK;

@@ -92,6 +92,11 @@ final class WaitOptions {
     }
 
     private Duration limit() {
+        return limit(wait, timeout);
+    }
+
+    /** Checks the values of {@code --wait} and {@code --timeout}, and returns the timeout. */
+    static Duration limit(boolean wait, @Nullable String timeout) {
         if (timeout == null) {
             return DEFAULT_TIMEOUT;
         }

@@ -8,16 +8,21 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** {@code GET /api/servers}, and the commands {@code POST /api/servers/NAME/ORDER}. Both may block. */
+/** {@code GET /api/servers} and {@code /api/servers/stop-blockers}, and the commands {@code POST /api/servers/NAME/ORDER}. All may block. */
 public record ServerRoutes(StatusSource source) {
-    public static final String LIST = "/api/servers";
+    private static final String LIST = "/api/servers";
+    private static final String STOP_BLOCKERS = LIST + "/stop-blockers";
     private static final Pattern ORDER = Pattern.compile(LIST + "/([^/]+)/(drain|resume|remove)");
+
+    public static boolean isQuery(String path) {
+        return path.equals(LIST) || path.equals(STOP_BLOCKERS);
+    }
 
     public static boolean isOrder(String path) {
         return ORDER.matcher(path).matches();
     }
 
-    /** The path is {@link #LIST}, or {@linkplain #isOrder an order}. */
+    /** The path is {@linkplain #isQuery a query} or {@linkplain #isOrder an order}. */
     public BufferedResponse respond(String path, QueryParameters query) {
         ServerControl servers = source.servers().orElse(null);
         if (servers == null) {
@@ -27,7 +32,7 @@ public record ServerRoutes(StatusSource source) {
         try {
             Matcher order = ORDER.matcher(path);
             if (!order.matches()) {
-                return BufferedResponse.success(servers.list());
+                return BufferedResponse.success(path.equals(LIST) ? servers.list() : servers.stopBlockers());
             }
             String name = order.group(1);
             List<String> known = servers.list().stream().map(ServerControl.Server::name).toList();

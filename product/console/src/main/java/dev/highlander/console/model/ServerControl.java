@@ -21,6 +21,11 @@ public interface ServerControl {
      */
     String remove(String name, boolean confirmedOff);
 
+    /** Why no server should be stopped now, in sentences for the user. Empty if any one server may be stopped. */
+    default List<String> stopBlockers() {
+        throw new RefusedException("this controller cannot tell whether a server may be stopped");
+    }
+
     /** A server's state. {@code Stopped} means that it has announced its stop, and {@code Unreachable} that its heartbeats are missing. */
     enum State {
         Ready, Draining, Drained, Stopped, Unreachable

@@ -50,6 +50,11 @@ public record WitnessedLease(LeaseRecord record) {
                 && witnesses().stream().filter(witness -> nodes.contains(witness.node())).count() < toClear().needed();
     }
 
+    /** The question to which a listed witness agrees if it could vouch for the holder. One that has restarted since it was listed declines. */
+    public Network.Question ping(String qualifiedName) {
+        return new Network.Question(Request.Kind.PING, qualifiedName, terms().orElseThrow().key(), 0, 0);
+    }
+
     /** The clearances that a taker needs. A holder needs all witnesses of a plain list, which in version 0.3.0 can have three. */
     Quorum toClear() {
         if (!wantsWitnesses()) {
