@@ -21,6 +21,11 @@ class ReferenceTest {
     }
 
     @Test
+    void benchmarks() throws IOException {
+        check("benchmarks.md", CommandReference.benchmarks());
+    }
+
+    @Test
     void settings() throws IOException {
         check("config.md", ConfigReference.page(HOME));
     }
