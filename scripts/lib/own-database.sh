@@ -35,9 +35,20 @@ install_database() {
   follow_database two 'Start the standby'
 }
 
+# Whoever can write to the database can run programs as root.
+check_that_a_job_cannot_log_in() {
+  local target
+  for target in '-U postgres' '-h 127.0.0.1 -U postgres' '-h 10.0.0.1 -U postgres' '-h 10.0.0.1 -U highlander highlander' \
+    '-h 10.0.0.1 -U pgautofailover_replicator postgres' '-h 10.0.0.3 -U autoctl_node pg_auto_failover'; do
+    prints one "runuser -u www-data -- psql -w -c 'select 1' $target" 'authentication failed|no pg_hba.conf entry|valid client certificate|no password supplied' ||
+      fail "the database does not refuse the account of a job"
+  done
+}
+
 set_up_with_database() {
   local server
   install_database
+  check_that_a_job_cannot_log_in
   block 'Write one file' 1 >"$work/one/root/etc/k8-highlander/up.yaml"
   follow_database one 'Move the first server'
   follow two 'Add the other servers'
