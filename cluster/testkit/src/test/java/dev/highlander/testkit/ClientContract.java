@@ -89,7 +89,7 @@ abstract class ClientContract {
     }
 
     @Test
-    void whatIsThereCannotBeCreatedAgain() {
+    void creatingExistingObjectFailsWithAlreadyExists() {
         maps().resource(map("c", "1")).create();
         assertThatThrownBy(() -> maps().resource(map("c", "1")).create())
                 .isInstanceOfSatisfying(KubernetesClientException.class, refusal -> {

@@ -41,7 +41,7 @@ class ManualTimeTest {
     }
 
     @Test
-    void whatIsCalledOffDoesNotRun() {
+    void cancelledTimerDoesNotRun() {
         Cancellable timer = time.after(Duration.ofMillis(10), () -> note("never"));
         timer.cancel();
         timer.cancel();

@@ -127,7 +127,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void whatEverythingStandsOnStandsAlone() {
+    void storeOwnershipAndCronDependOnNoHigherLayer() {
         noClasses().that().resideInAPackage(ROOT + "controlplane.store..")
                 .should().dependOnClassesThat().resideInAnyPackage(ROOT + "app..", ROOT + "reconcile..",
                         ROOT + "ownership..", ROOT + "controlplane.apiserver..", ROOT + "resources..", "io.fabric8..",

@@ -23,7 +23,7 @@ class InterruptedRunTest {
     Path folder;
 
     @Test
-    void whatHasBeenMeasuredIsPrintedAndNoTrace() throws Exception {
+    void interruptPrintsPartialResultsWithoutStackTrace() throws Exception {
         Path told = folder.resolve("told");
         Process process = ChildProcesses.start(new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",

@@ -94,7 +94,7 @@ class ShardedReconcilerTest {
     }
 
     @Test
-    void whoWasReplacedWritesNothing() throws Exception {
+    void rejectsWritesOfReplacedShardHolder() throws Exception {
         ShardInstance shard = new ShardInstance();
         shard.setMetadata(new ObjectMetaBuilder().withName("mine").withNamespace("default").build());
         shard.setSpec(new ShardInstanceSpec("mine", "maps", 1, "me", null, List.of(), List.of(), List.of()));

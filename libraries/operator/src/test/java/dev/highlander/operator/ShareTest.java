@@ -36,7 +36,7 @@ class ShareTest {
     }
 
     @Test
-    void whatComesIsToldOnce() {
+    void notifiesOncePerAcquiredKey() {
         holding.share.follow(told);
         holding.renew().owns(List.of("a")).owns(List.of("a", "b")).owns(List.of("a", "b"));
         assertThat(told.names).containsExactly("a", "b");
@@ -47,7 +47,7 @@ class ShareTest {
     }
 
     @Test
-    void whatCouldNotBeToldIsToldLater() {
+    void retriesFailedNotification() {
         holding.share.follow(told);
         told.fails = true;
         assertThatThrownBy(() -> holding.renew().owns(List.of("a"))).hasMessage("not now");

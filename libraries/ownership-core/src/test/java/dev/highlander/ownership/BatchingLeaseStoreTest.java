@@ -59,7 +59,7 @@ class BatchingLeaseStoreTest {
     }
 
     @Test
-    void whatAChangeOfOwnerWaitsForDoesNotWaitForTheWindow() {
+    void releaseAcquireAndReadSkipTheBatchWindow() {
         renew(lease(1));
         store.release(lease(2), ANN, new Epoch(1));
         store.acquire(lease(3), ANN, TTL);
@@ -85,7 +85,7 @@ class BatchingLeaseStoreTest {
     }
 
     @Test
-    void whatComesWhileAllLanesAreBusyGoesTogether() {
+    void batchesRequestsThatArriveWhileAllLanesAreBusy() {
         store = new BatchingLeaseStore(slow, time, BatchLimits.defaults().withLanes(1));
         store.read(lease(1));
         store.acquire(lease(2), ANN, TTL);
@@ -269,7 +269,7 @@ class BatchingLeaseStoreTest {
     }
 
     @Property(seed = "1", tries = 300)
-    void whateverTheOrderOfAnswersEachLeasesStepsAreCarriedOutInOrderAndEachOnce(
+    void sendsEachLeasesRequestsOnceAndInOrder(
             @ForAll @Size(min = 1, max = 60) List<@IntRange(max = 4) Integer> leases,
             @ForAll @IntRange(min = 1, max = 4) int lanes,
             @ForAll @IntRange(min = 1, max = 5) int batch, @ForAll long seed) {

@@ -26,7 +26,7 @@ class ElectorCoreTest {
     private static final long SECOND = 1_000_000_000;
 
     @Property(seed = "1", tries = 300)
-    void whateverComesGainsAndLossesAlternateAndTheDeadlineEndsEverything(@ForAll long seed) {
+    void gainsAndLossesAlternateAndOwnershipEndsAtDeadline(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         ElectorConfig config = ElectorConfig.builder("test", "ann").ttl(Duration.ofSeconds(2)).build();
         ElectorCore core = new ElectorCore(new ElectorRules(config, new SplittableRandom(seed)));

@@ -174,7 +174,7 @@ class ElectorTest {
     }
 
     @Test
-    void whoHandsOverWithoutAnybodyWaitingOwnsAgainAfterStandingAside() {
+    void reacquiresAfterHandOverWithoutSuccessor() {
         Candidate ann = world.owner("ann");
         ann.elector.handOver();
         world.pass(ofMillis(990));
@@ -319,7 +319,7 @@ class ElectorTest {
 
     /** Found by the simulator: a replaced server said so, and the release reached the one in its place, where the lease still stood. */
     @Test
-    void whoseLeaseIsTakenAwayDoesNotGiveItBackBeforeWhatItBeganHasHadItsTime() {
+    void waitsForPermitsInFlightAfterLeaseIsTaken() {
         Candidate ann = world.candidate("ann", config -> config.drain(ofSeconds(1)));
         world.pass(ofSeconds(4));
         Ownership.Permit ignored = ann.ownership().begin(ofSeconds(8));
@@ -371,7 +371,7 @@ class ElectorTest {
     }
 
     @Test
-    void whatIsNotAboveTheOwnEpochIsNoRefusal() {
+    void ignoresRefusalThatIsNotAboveOwnEpoch() {
         Candidate ann = world.owner("ann");
         ann.ownership().refused(new Epoch(1));
         ann.ownership().refused(Epoch.NONE);

@@ -291,7 +291,7 @@ public abstract class LeaseStoreContract {
     }
 
     @Test
-    void whoWaitsIsWokenByARelease() {
+    void releaseNotifiesSubscribers() {
         AtomicInteger woken = new AtomicInteger();
         try (LeaseStore.Subscription ignored = store().changes(List.of(lease), name -> {
             if (name.equals(lease)) {

@@ -35,7 +35,7 @@ class LeaseTableTest {
     }
 
     @Property(seed = "1", tries = 200)
-    void whateverIsAskedEpochsNeverShrinkAndEachHasOneHolder(@ForAll long seed) {
+    void epochsNeverDecreaseAndEachHasOneHolder(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LeaseTable table = new LeaseTable();
         HolderId[] holders = new HolderId[200];

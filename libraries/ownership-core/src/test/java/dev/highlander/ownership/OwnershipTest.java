@@ -61,7 +61,7 @@ class OwnershipTest {
     }
 
     @Test
-    void whoeverFindsTheDeadlinePassedTellsTheElector() {
+    void checkAfterDeadlineNotifiesElector() {
         time.standStill(ofSeconds(10));
 
         assertThat(ownership.isHeld()).isFalse();

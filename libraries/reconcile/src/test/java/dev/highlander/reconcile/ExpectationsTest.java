@@ -87,7 +87,7 @@ class ExpectationsTest {
     }
 
     @Test
-    void whatIsNeverSeenIsGivenUpAfterThePatience() {
+    void unobservedWriteExpiresAfterTimeout() {
         revision = null;
         expectations.written("owner", map("a", "u1", "12"));
 

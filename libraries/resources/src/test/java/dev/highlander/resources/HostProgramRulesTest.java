@@ -37,7 +37,7 @@ class HostProgramRulesTest {
             PROCESS | command: [a], template: {spec: {volumes: [{name: a}]}}             | template.spec.volumes
             PROCESS | command: [a], template: {spec: {initContainers: [{name: a, image: a}]}} | template.spec.initContainers
             """)
-    void whatCannotWorkIsRefusedByItsField(WorkloadKind kind, String fields, String field) {
+    void rejectsInvalidSettingAndNamesItsField(WorkloadKind kind, String fields, String field) {
         assertThat(read(kind, fields)).isEmpty();
         assertThat(problems.list()).extracting(Problem::path).containsExactly("entry." + field);
     }

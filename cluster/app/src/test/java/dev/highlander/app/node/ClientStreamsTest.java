@@ -136,7 +136,7 @@ class ClientStreamsTest {
     }
 
     @Test
-    void whoJoinsAMainProcessSpeaksToItAndHearsIt() throws Exception {
+    void attachWritesToAndReadsFromMainProcess() throws Exception {
         world.run("talk",
                 new ContainerBuilder(NodeFixture.container("while read -r line; do echo \"heard $line\"; done"))
                         .withStdin(true).build());
@@ -157,7 +157,7 @@ class ClientStreamsTest {
     }
 
     @Test
-    void whatAVanishedClientHasStartedIsEnded() throws Exception {
+    void endsExecCommandWhenClientDisconnects() throws Exception {
         ExecWatch command = pod("web").redirectingOutput().exec("sleep", "98712");
         await().until(() -> runs("98712"));
         command.close();

@@ -49,7 +49,7 @@ class RuntimesTest {
     }
 
     @Test
-    void whoChangesTheRuntimeHasNoPodTwice() throws Exception {
+    void switchingRuntimeStopsPodsOfThePreviousOne() throws Exception {
         try (ContainerRuntime runtime = runtimes("").open(RuntimeChoice.of(RuntimeKind.PROCESS))) {
             runtime.open(new PodRecord(POD, "default", "web", 0, Duration.ZERO, Instant.EPOCH));
             runtime.start(new Launch(new Attempt(POD, "main", 0), 0, "web", Map.of(),

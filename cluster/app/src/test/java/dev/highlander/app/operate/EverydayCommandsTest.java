@@ -108,7 +108,7 @@ class EverydayCommandsTest {
     }
 
     @Test
-    void whatRunsIsListedForPeopleAndForPrograms() throws Exception {
+    void listsWorkloadsInEveryOutputFormat() throws Exception {
         CommandResult table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
@@ -126,7 +126,7 @@ class EverydayCommandsTest {
     }
 
     @Test
-    void whoLeadsIsToldInAWordAndInFull() throws Exception {
+    void leaderStatusAndHistoryNameTheLeader() throws Exception {
         assertThat(run("leader")).isEqualTo(new CommandResult(0, "tester\n", ""));
         CommandResult status = run("status");
         assertThat(status.code).as(status.toString()).isZero();
@@ -280,7 +280,7 @@ class EverydayCommandsTest {
     }
 
     @Test
-    void whoComesInMayDoWhatTheirTokenOrCertificateIsGoodFor() throws Exception {
+    void grantsRoleOfTokenOrClientCertificate() throws Exception {
         CommandResult stranger = as(List.of(), "workloads");
         assertThat(stranger.code).isEqualTo(2);
         assertThat(stranger.err).contains("this console requires a token", "--token-file FILE, or in HIGHLANDER_TOKEN");

@@ -11,7 +11,7 @@ class InheritedVariablesTest {
     @ParameterizedTest
     @ValueSource(strings = {"HIGHLANDER_STORE", "UP_OPTIONS", "https_proxy", "JAVA_TOOL_OPTIONS", "NOTIFY_SOCKET",
         "HOME"})
-    void whatBelongsToUpIsWithheld(String name) {
+    void withholdsTheVariablesOfUpItself(String name) {
         assertThat(new InheritedVariables(Map.of(name, "own", "APP_" + name, "shared"), false).get())
                 .containsOnlyKeys("APP_" + name);
     }

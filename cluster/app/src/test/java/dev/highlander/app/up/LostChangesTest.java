@@ -87,7 +87,7 @@ class LostChangesTest {
     }
 
     @Test
-    void whatASilentServerMayHaveStartedIsInDoubt() throws IOException {
+    void marksRunsInDoubtWhenAServerStaysSilent() throws IOException {
         assertThat(recovers(one, seenByOne, TIMEOUT)).isTrue();
 
         assertThat(cursor()).isEqualTo("2027-03-01T12:03:00Z");

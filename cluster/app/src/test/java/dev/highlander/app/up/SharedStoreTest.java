@@ -115,7 +115,7 @@ class SharedStoreTest {
     }
 
     @Test
-    void whatMakesNoSenseIsSaidWithoutSecrets() {
+    void rejectsInvalidOptionsWithoutPrintingSecrets() {
         SharedStoreOptions options = new SharedStoreOptions();
         assertThat(options.config(Map.of())).isEmpty();
 

@@ -39,7 +39,7 @@ class SimulationFileTest {
     }
 
     @Test
-    void whatIsWrongIsSaidWithItsPlace() {
+    void reportsInvalidFieldsWithTheirLocation() {
         assertThatThrownBy(() -> SimulationFile.parse("s.yaml", "nodes:\n  - {count: -1, cpus: 3}\n"))
                 .isInstanceOf(UserError.class).hasMessageContaining("s.yaml:2").hasMessageContaining("cpus")
                 .hasMessageContaining("count");

@@ -85,7 +85,7 @@ class UpTest {
     }
 
     @Test
-    void whatHappensToWorkloadsMovesTheMetrics() {
+    void workloadStartsFailuresAndRetriesUpdateMetrics() {
         await().atMost(BOUND).untilAsserted(() -> {
             Exposition seen = metrics();
             assertThat(seen.value("workload_operations_total{name=\"steady\",operation=\"create\",type=\"process\"}"))

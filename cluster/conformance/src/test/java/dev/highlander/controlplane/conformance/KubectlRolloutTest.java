@@ -83,7 +83,7 @@ class KubectlRolloutTest {
 
     /** For a List, kubectl requests the items' schemas in a different format. */
     @Test
-    void whatWasPrintedAsAListIsAppliedAgain(@TempDir Path folder) throws Exception {
+    void appliesListPrintedByKubectlGet(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("list.yaml");
         String printed = kubectl("get", "deployment,configmap", "-o", "yaml");
         assertThat(printed).contains("kind: List");

@@ -144,7 +144,7 @@ class ServiceNetworkTest {
     }
 
     @Test
-    void whatAKilledProcessLeftOnLoopbackIsTakenAwayAndWhatALivingOneHasIsNot() throws Exception {
+    void removesRoutesOfKilledProcessAndKeepsLiveOnes() throws Exception {
         assertThat(routes()).doesNotContain(LEFT_BEHIND);
         String names = client.services().inNamespace("kube-system").withName("kube-dns").get().getSpec().getClusterIP();
         // Start and stop a second cluster.

@@ -322,7 +322,7 @@ class ProcessNodeTest {
     }
 
     @Test
-    void whatCannotStartSaysWhy() {
+    void reportsWhyAContainerCannotStart() {
         world.create(new PodBuilder().withNewMetadata().withName("image").withNamespace("default").endMetadata()
                 .withNewSpec()
                 .withNodeName(NodeFixture.NODE)

@@ -60,7 +60,7 @@ class PreemptionTest {
     }
 
     @Test
-    void whoMayNotPreemptWaitsInLine() {
+    void podWithPreemptionPolicyNeverDoesNotPreempt() {
         world.node("a").standing("low", "a", cpu("4"));
 
         assertThat(tried("polite", cpu("1").andThen(priority(10))

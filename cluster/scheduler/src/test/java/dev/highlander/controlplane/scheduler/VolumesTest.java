@@ -31,7 +31,7 @@ class VolumesTest {
     private final World world = new World().node("a", zone("z1")).node("b", zone("z2"));
 
     @Test
-    void whatStandsInTheWayOnAllNodesIsSaidOnce() {
+    void reportsClaimProblemOnceForAllNodes() {
         world.seen(storageClass("now", "x.io/p", "Immediate")).seen(claim("unbound", "now").build())
                 .seen(claim("going", "now").editMetadata().withDeletionTimestamp("2026-01-01T00:00:00Z").endMetadata()
                         .build())

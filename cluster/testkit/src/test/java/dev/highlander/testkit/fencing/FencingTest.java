@@ -292,7 +292,7 @@ class FencingTest {
     }
 
     @Test
-    void whatANodeWritesPassesWhateverTheFenceSays() {
+    void allowsKubeletStatusWriteDespiteNewerFence() {
         JsonNode pod = post(collection("pods"), object("pods", "of-a-node", ours("7"), "node-tenant"));
         JsonNode fence = post("/api/v1/namespaces/default/configmaps", fence("node-tenant", "8"));
         ObjectNode running = pod.deepCopy();

@@ -47,7 +47,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void whatWasSeenOnceIsNotUnseen() {
+    void detectsStaleReadAfterNewerRead() {
         // The write is still in flight, but one reader has seen it and a later one has not.
         broken(new HistoryBuilder().write("k", "x", 5, 0, 100).read("k", entry("x", 5), 10, 20).read("k", Entry.ABSENT,
                 30, 40))
@@ -186,7 +186,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void whatWasAcknowledgedIsThereInTheEnd() {
+    void detectsAcknowledgedWriteMissingFromEndState() {
         HistoryBuilder seen = new HistoryBuilder().write("k", "x", 5, 0, 1).write("k", "y", 6, 2, 3).write("l", "z", 7,
                 4, 5);
         broken(seen.end(new EndState("a", Map.of("k", entry("y", 6), "l", entry("z", 7))))).isEmpty();

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HistoryLinesTest {
     @Test
-    void whatIsWrittenIsRead() {
+    void historySurvivesFormattingAndParsing() {
         History history = new HistoryBuilder().read("k", Entry.ABSENT, -5, 1).write("k", "x \"y\" ü", 5, 2, 3)
                 .writeIf("k", "y", 5, 6, 4, 5).refused("k", "z", 5, entry("y", 6), 6, 7).lostWrite("k", "u", 8, 9)
                 .lostWriteIf("k", "v", 6, 8, 9).add("k", new Action.Write("w"), 8, 9, new Outcome.Failed())

@@ -37,7 +37,7 @@ class ShardsCommandTest {
     }
 
     @Test
-    void whatCannotBeMeasuredIsRefused() {
+    void rejectsWorkersAndKeysOutOfRange() {
         assertThat(run("--workers", "1")).isEqualTo(2);
         assertThat(run("--keys", "5")).isEqualTo(2);
         assertThat(err.toString()).contains("--workers 1: expected 2 to 1000", "--keys 5: expected 100 to 200000");

@@ -37,7 +37,7 @@ class StoreCommandTest {
 
     /** Runs the command on the journal, and on the other stores if their servers are installed. */
     @Test
-    void whatCanBeHadIsMeasuredAndTheRestIsNamed(@TempDir Path folder) throws Exception {
+    void measuresAvailableStoresAndListsMissingOnes(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");
 
         assertThat(run("--seconds", "1", "--clients", "2", "--out", file.toString())).as(err.toString()).isZero();

@@ -69,7 +69,7 @@ class BareServerTest {
     }
 
     @Test
-    void whatIsCreatedCanBeReadReplacedListedAndDeleted() throws IOException {
+    void createsReadsReplacesListsAndDeletesObjects() throws IOException {
         Answer created = ask("POST", MAPS, map("a", "1"));
         assertThat(created.status()).isEqualTo(201);
         assertThat(created.body()).contains("\"resourceVersion\":\"1\"",
@@ -112,7 +112,7 @@ class BareServerTest {
     }
 
     @Test
-    void whatIsAcknowledgedIsInTheJournal() throws IOException {
+    void acknowledgedWriteIsInTheJournal() throws IOException {
         Answer created = ask("POST", MAPS, map("a", "1"));
         assertThat(Files.readString(folder.resolve("journal"), StandardCharsets.ISO_8859_1)).contains(created.body());
     }

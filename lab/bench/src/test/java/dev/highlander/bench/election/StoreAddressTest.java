@@ -65,7 +65,7 @@ class StoreAddressTest {
         "me:secret | redis://", "nothing | redis://",
         "kubernetes:/nowhere/kubeconfig | expected a file that can be read",
         "redis://me:secret@ | expected", "postgres://me:secret@db:port | expected"})
-    void whatIsNoneIsToldWithoutItsPassword(String text, String told) {
+    void rejectsInvalidAddressWithoutPrintingPassword(String text, String told) {
         assertThatThrownBy(() -> StoreAddress.parse(text)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(told).hasMessageNotContaining("secret");
     }

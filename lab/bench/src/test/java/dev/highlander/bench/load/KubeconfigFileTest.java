@@ -58,7 +58,7 @@ class KubeconfigFileTest {
         "{token: secret} | {client-certificate-data: '!', client-key-data: '!'} | cannot be used",
         "{token: secret} | {client-certificate-data: x, client-key-data: AAAA} | client-certificate-data is not valid base64",
         "current-context: second | current-context: [ | not readable as YAML"})
-    void whatCannotBeUsedIsNamed(String good, String bad, String told) {
+    void rejectsInvalidKubeconfigWithReason(String good, String bad, String told) {
         assertThatThrownBy(() -> read(GOOD.replace(good, bad))).isInstanceOf(IOException.class)
                 .hasMessageContaining(told);
     }

@@ -12,7 +12,7 @@ class WitnessTest {
     }
 
     @Test
-    void whoWritesWhatAnotherHasChangedSinceIsSeen() {
+    void detectsWriteBasedOnStaleVersion() {
         did("b", "x", 2, 300, 340, 7);
         did("a", "x", 1, 100, 900, 8);
         did("b", "y", 2, 300, 340, 9);
@@ -22,7 +22,7 @@ class WitnessTest {
     }
 
     @Test
-    void whoStoodStillBeforeHearingTheAnswerDidNothingWrong() {
+    void pauseBeforeResponseIsNotADouble() {
         witness.hear(new Effect("a", "x", 1, 100, 140, 9000, 7).line());
         did("b", "x", 2, 5000, 5040, 8);
         assertThat(witness.doubles(0, Long.MAX_VALUE)).isEmpty();
@@ -40,7 +40,7 @@ class WitnessTest {
     }
 
     @Test
-    void whatIsNoEffectIsNotHeard() {
+    void ignoresMalformedEffectLine() {
         witness.hear("did something else");
         assertThat(witness.done(0, Long.MAX_VALUE)).isZero();
     }

@@ -14,7 +14,7 @@ class AlgorithmTest {
 
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"JUMP", "RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
-    void whoJoinsTakesFromOthersAndNothingElseMoves(Algorithm algorithm) {
+    void addingWorkerMovesKeysOnlyToIt(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
         Placement after = before.grown();
         int moved = 0;
@@ -29,7 +29,7 @@ class AlgorithmTest {
 
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
-    void whoGoesLeavesOnlyWhatItHad(Algorithm algorithm) {
+    void removingWorkerMovesOnlyItsKeys(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
         Placement after = before.without(7).orElseThrow();
         for (long key : KEYS) {

@@ -105,7 +105,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void whatSomebodyElseChangesIsPutRightAndWhatTheyAddStays() {
+    void revertsForeignChangeAndKeepsForeignLabel() {
         make("kept", "mine");
         client.configMaps().inNamespace(here).withName("kept-page").edit(page -> new ConfigMapBuilder(page)
                 .editMetadata().addToLabels("team", "other").endMetadata().addToData("text", "yours").build());

@@ -108,7 +108,7 @@ class OwnedWorkTest {
     }
 
     @Test
-    void whatIsAnothersIsLeftOut() throws Exception {
+    void skipsObjectsOwnedByAnotherShard() throws Exception {
         holding.renew().owns(List.of("a"));
         ConfigMap object = object("b");
         call(Hook.STARTED, object);

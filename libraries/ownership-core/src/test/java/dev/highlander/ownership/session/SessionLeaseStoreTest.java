@@ -95,7 +95,7 @@ class SessionLeaseStoreTest {
     }
 
     @Test
-    void whoUsesNoSessionsIsExcludedAsWell() {
+    void sessionAndPlainHoldersExcludeEachOther() {
         granted(anns, lease, ANN);
         time.pass(TTL.dividedBy(2));
 
@@ -105,7 +105,7 @@ class SessionLeaseStoreTest {
     }
 
     @Test
-    void whoseLeaseIsTakenAwayHearsOfItAtTheNextRenewal() {
+    void renewalReportsLossAfterEpochIsAdvanced() {
         Epoch epoch = granted(anns, lease, ANN);
 
         assertThat(heard(bobs.advance(lease, new Epoch(7))).epoch()).isEqualTo(new Epoch(7));
@@ -115,7 +115,7 @@ class SessionLeaseStoreTest {
     }
 
     @Test
-    void whoLosesOneLeaseByForceKeepsTheOthersFromEverybodyForATimeToLive() {
+    void otherLeasesOfSessionStayHeldForTtlAfterOneIsTaken() {
         granted(anns, lease, ANN);
         granted(anns, other, ANN);
         heard(bobs.advance(lease, new Epoch(7)));

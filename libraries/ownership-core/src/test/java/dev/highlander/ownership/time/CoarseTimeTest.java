@@ -66,7 +66,7 @@ class CoarseTimeTest {
     }
 
     @Test
-    void whatIsCalledOffDoesNotRunAndLeavesTheOthersAlone() {
+    void cancellingOneTimerLeavesOthersRunning() {
         TimeSource.Cancellable off = time.after(ofMillis(100), () -> did.add("off"));
         time.after(ofMillis(100), () -> did.add("on"));
         off.cancel();

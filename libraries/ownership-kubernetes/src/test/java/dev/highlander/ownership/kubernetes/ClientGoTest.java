@@ -42,7 +42,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatWeWriteIsWhatClientGoReads() {
+    void writesLeaseFieldsAsClientGoExpects() {
         granted(acquire(store, lease, OURS, TTL));
 
         LeaseSpec spec = world.object(lease).getSpec();
@@ -115,7 +115,7 @@ class ClientGoTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatClientGoReleasesIsFreeAtOnce(boolean withoutTimes) {
+    void acquiresAtOnceAfterClientGoReleases(boolean withoutTimes) {
         go.tryAcquireOrRenew();
         held(acquire(store, lease, OURS, TTL));
         assertThat(withoutTimes ? go.releaseWithoutTimes() : go.release()).isTrue();
@@ -127,7 +127,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatWeReleaseIsFreeForClientGoAtOnce() {
+    void clientGoAcquiresAtOnceAfterRelease() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         assertThat(go.tryAcquireOrRenew()).isFalse();
         call(store.release(lease, HolderId.parse(OURS), new Epoch(epoch)));
@@ -232,7 +232,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatIsNotOursStays() {
+    void preservesForeignFieldsOfLease() {
         go.tryAcquireOrRenew();
         world.cluster.client().resource(new LeaseBuilder(world.object(lease)).editMetadata()
                 .addToAnnotations("example.com/note", "keep").addToLabels("team", "blue")

@@ -11,14 +11,14 @@ class ObjectNamesTest {
     private static final String SUBDOMAIN = "[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*";
 
     @Test
-    void whatKubernetesAcceptsIsKept() {
+    void keepsValidKubernetesName() {
         for (String name : new String[]{"kube-controller-manager", "a", "shard.17", "x".repeat(253)}) {
             assertThat(ObjectNames.of(LeaseName.of(name))).isEqualTo(name);
         }
     }
 
     @Test
-    void whatItDoesNotAcceptStaysReadableAndGetsAHash() {
+    void sanitizesInvalidNameAndAppendsHash() {
         assertThat(ObjectNames.of(LeaseName.of("highlander-leader-lock:default")))
                 .matches("highlander-leader-lock-default-[0-9a-f]{16}");
         assertThat(ObjectNames.of(LeaseName.of("Tenant/Orders_1"))).matches("tenant-orders-1-[0-9a-f]{16}");

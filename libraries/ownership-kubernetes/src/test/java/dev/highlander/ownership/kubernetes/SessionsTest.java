@@ -57,7 +57,7 @@ class SessionsTest extends LeaseStoreContract {
     }
 
     @Test
-    void whoFindsALeaseInASessionWaitsForAsLongAsHeSeesTheSessionUnchanged() {
+    void takesSessionLeaseOnlyAfterObservingItUnchangedForTtl() {
         LeaseStore other = process("pod-b");
         LeaseName lease = LeaseName.of("orders");
         granted(acquire(store, lease, "ann#1", ttl()));

@@ -246,7 +246,7 @@ class StepsTest {
     }
 
     @Test
-    void whoTouchesTheObjectAllTheTimeDoesNotCostTheHolderItsLease() throws Exception {
+    void renewsDespiteConcurrentLabelUpdates() throws Exception {
         long epoch = granted(acquire(store, lease, "ann#1", TTL));
         AtomicBoolean done = new AtomicBoolean();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

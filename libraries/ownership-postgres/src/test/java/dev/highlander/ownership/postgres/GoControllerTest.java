@@ -35,7 +35,7 @@ class GoControllerTest {
     }
 
     @Test
-    void whatItHoldsIsHeldForUs() {
+    void cannotAcquireLockHeldByGoController() {
         assertThat(goInserts("go-1", "1 minute")).isEqualTo(1);
 
         LeaseAnswer answer = acquire(ANN);
@@ -49,7 +49,7 @@ class GoControllerTest {
     }
 
     @Test
-    void whatItHadAndLetExpireIsOurs() {
+    void acquiresExpiredLockOfGoController() {
         goInserts("go-1", "-1 second");
 
         assertThat(acquire(ANN)).isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
@@ -62,7 +62,7 @@ class GoControllerTest {
     }
 
     @Test
-    void whatItDeletesIsOursAndWhoWaitsIsWoken() {
+    void notifiesAndAcquiresWhenGoControllerDeletesLock() {
         goInserts("go-1", "1 minute");
         AtomicInteger woken = new AtomicInteger();
         try (LeaseStore.Subscription ignored = store.changes(List.of(LEASE), unused -> woken.incrementAndGet())) {
@@ -77,7 +77,7 @@ class GoControllerTest {
     }
 
     @Test
-    void whatWeHoldItCanNotTakeAndWhatWeReleaseItCan() {
+    void goControllerAcquiresOnlyAfterRelease() {
         acquire(ANN);
         assertThat(goInserts("go-1", "1 minute")).isZero();
         assertThat(goTakesExpired("go-1")).isZero();
@@ -89,7 +89,7 @@ class GoControllerTest {
     }
 
     @Test
-    void whatWeLetExpireItCanTakeAndThenOursIsLostForGood() {
+    void losesExpiredLeaseForGoodWhenGoControllerTakesIt() {
         Server.call(store.acquire(LEASE, ANN, ofSeconds(1)));
         await().atMost(ofSeconds(20)).until(() -> goTakesExpired("go-1") == 1);
 

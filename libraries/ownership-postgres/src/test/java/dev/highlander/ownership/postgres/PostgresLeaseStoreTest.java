@@ -42,7 +42,7 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
     }
 
     @Test
-    void whoWaitsIsWokenByWhatAnotherStoreReleases() {
+    void releaseThroughAnotherStoreNotifiesSubscribers() {
         LeaseName lease = LeaseName.of("another/store");
         HolderId ann = HolderId.of("ann", "1");
         List<String> heard = new CopyOnWriteArrayList<>();

@@ -66,7 +66,7 @@ class TroubleTest {
     }
 
     @Test
-    void whoAsksNeverBlocksAndTheQueueHasAnEnd() throws SQLException {
+    void callsNeverBlockAndFullQueueRejectsThem() throws SQLException {
         try (PostgresLeaseStore store = server.open(database,
                 config -> config.connections(1).queueLimit(10).answerTimeout(ofSeconds(60)));
                 Connection blocking = server.connect(database);

@@ -50,7 +50,7 @@ class ElectionLogTest {
     }
 
     @Test
-    void whoIsGoneIsFoundGone() {
+    void logsProcessGoneWhenOldLeaderRefusesConnections() {
         try (LogOf log = new LogOf(ElectionLogTest.class)) {
             ElectionLog.tell(LoggerFactory.getLogger(ElectionLogTest.class), "g", "b", 7,
                     new LeadershipSigns.Change("a", Duration.ofMillis(412).toNanos(), LeadershipSigns.Cause.TIME_OUT),

@@ -66,7 +66,7 @@ class EnvironmentSettingsTest {
     }
 
     @Test
-    void whatTheEnvironmentDoesNotSayMayBeAdded() {
+    void builderAddsSettingsMissingFromEnvironment() {
         assertThat(RaftConfig.builder(environment).groups(List.of("one", "two")).build().groups())
                 .containsExactly("one", "two");
     }
@@ -95,7 +95,7 @@ class EnvironmentSettingsTest {
         "HIGHLANDER_LEADER_LOCK_TTL|499ms|from 500ms to 1h",
         "HIGHLANDER_RAFT_ELECTION_TIMEOUT|fast|HIGHLANDER_RAFT_ELECTION_TIMEOUT='fast': expected a number",
         "HIGHLANDER_RAFT_REMOVAL_GRACE|999999h|from 1s to 1h"})
-    void whatDoesNotFitIsTold(String variable, @Nullable String value, String message) {
+    void rejectsInvalidVariableWithReason(String variable, @Nullable String value, String message) {
         environment.put(variable, value == null ? " " : value);
         assertThatThrownBy(() -> RaftConfig.fromEnvironment(environment)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);

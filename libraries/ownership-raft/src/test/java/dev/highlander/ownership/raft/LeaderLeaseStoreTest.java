@@ -28,7 +28,7 @@ class LeaderLeaseStoreTest {
     private final LeaderLeaseStore store = new LeaderLeaseStore(() -> group.leads, group, ignored -> group.known);
 
     @Test
-    void whoDoesNotLeadIsToldWhoHasItAndNobodyIsAsked() {
+    void followerReportsKnownHolderWithoutAskingTheGroup() {
         group.known = new Lease(LEASE, new Epoch(7), BOB, null, Duration.ofMillis(300));
 
         assertThat(ask(new LeaseRequest.Acquire(LEASE, ANN, TTL)))
@@ -57,7 +57,7 @@ class LeaderLeaseStoreTest {
     }
 
     @Test
-    void whoLeadsIsGrantedAndWhoLeadsNoMoreMayStillRenewAndRelease() {
+    void leaderAcquiresAndFormerLeaderStillRenews() {
         group.leads = true;
         group.answer.complete(List.of(new LeaseAnswer.Granted(new Epoch(3))));
         assertThat(ask(new LeaseRequest.Acquire(LEASE, ANN, TTL))).isEqualTo(new LeaseAnswer.Granted(new Epoch(3)));

@@ -122,7 +122,7 @@ class LeaderTaskTest {
     }
 
     @Test
-    void whoIsRefusedByItsTargetGivesUp() {
+    void staleEpochExceptionEndsOwnership() {
         Elector leading = lead(ownership -> {
             runs.incrementAndGet();
             throw new StaleEpochException(ownership.lease(), ownership.epoch(),

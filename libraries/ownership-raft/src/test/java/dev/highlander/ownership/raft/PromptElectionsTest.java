@@ -33,7 +33,7 @@ class PromptElectionsTest {
         "b | 2:7 | '' | 3 | WAIT", "b | 2:7 | c=2:7 | 5 | WAIT", "b | 2:7 | c=2:7 d=2:7 | 5 | STAND",
         "b | 2:7 | c=2:7 d=2:7 e=2:8 | 5 | WAIT", "b | 2:7 | a=2:7 c=2:6 d=2:7 | 5 | STAND_LATER",
         "b | 2:7 | '' | 2 | WAIT", "b | 2:7 | '' | 1 | STAND"})
-    void whoHasTheMostStandsFirst(String self, String own, String others, int voters,
+    void nodeWithLongestLogStandsForElectionFirst(String self, String own, String others, int voters,
             PromptElections.Decision expected) {
         Map<RaftPeerId, TermIndex> ends = new HashMap<>();
         for (String other : others.isBlank() ? new String[0] : others.split(" ", -1)) {

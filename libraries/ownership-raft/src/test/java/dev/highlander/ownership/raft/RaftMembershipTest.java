@@ -37,7 +37,7 @@ class RaftMembershipTest {
     Path folder;
 
     @Test
-    void whoWasRestartedBeforeItsLogToldOfItsAdmissionVotesAndAnswersAllTheSame() throws Exception {
+    void nodeRestartedBeforeLoggingItsAdmissionVotesAndServesReads() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 2, List.of("default"));
                 RaftAdmin admin = group.admin(time)) {
@@ -67,7 +67,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void whoHasLostItsLogIsTakenOutAndJoinsAgain() throws Exception {
+    void nodeThatLostItsLogIsRemovedAndRejoins() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             MapEntry written = get(group.leader().map().put("key", "value"));
             String lost = group.follower().status().node();
@@ -138,7 +138,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void whoStartsAloneWaitsForTheOthers() throws Exception {
+    void firstNodeWaitsForTheOthers() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3, List.of("default"))) {
             RaftNode first = group.start("n0");

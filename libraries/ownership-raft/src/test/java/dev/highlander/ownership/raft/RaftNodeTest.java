@@ -134,7 +134,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whoEndedBeforeTheFirstElectionTakesPartInTheNext() throws Exception {
+    void nodeStoppedBeforeFirstElectionJoinsTheNext() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3, List.of("default", "other"))) {
             group.start("n0");
@@ -152,7 +152,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whoWasAwayForTooLongGetsASnapshot() throws Exception {
+    void laggingFollowerCatchesUpFromSnapshot() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             RaftReplica leader = group.leader();
             String away = group.follower().status().node();
@@ -260,7 +260,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whoHasAForeignOrAnOutdatedCertificateIsNotLetIn() throws Exception {
+    void rejectsNodeWithForeignOrExpiredCertificate() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             group.leader();
             String out = group.follower().status().node();

@@ -46,7 +46,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void whoHasLostItsLeaderAsksBeforeItStands() {
+    void enablesPreVoteAndLinearizableReads() {
         assertThat(RaftServerConfigKeys.LeaderElection.preVote(properties)).isTrue();
         assertThat(RaftServerConfigKeys.Read.option(properties))
                 .isEqualTo(RaftServerConfigKeys.Read.Option.LINEARIZABLE);

@@ -56,7 +56,7 @@ class RedisAddressTest {
         "redis://h/-1 | number of a database", "redis-cluster://a/1 | no database but 0",
         "redis-sentinel://a | name of the primary", "redis://a#main | no '#'", "redis://a?timeout=1s | no '?'",
         "redis://::1:6379 | brackets", "redis://app:@h | expected a password"})
-    void whatIsNoAddressIsRefusedWithWhatWasExpected(String uri, String expected) {
+    void rejectsInvalidAddressWithExpectedForm(String uri, String expected) {
         assertThatThrownBy(() -> RedisAddress.parse(uri)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("redis: '").hasMessageContaining(expected);
     }

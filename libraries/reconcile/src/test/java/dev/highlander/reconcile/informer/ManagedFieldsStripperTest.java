@@ -47,7 +47,7 @@ class ManagedFieldsStripperTest {
     }
 
     @Test
-    void whatIsNoWholeEventStaysAsItIs() {
+    void leavesIncompleteEventUnchanged() {
         String broken = "{\"object\":{\"metadata\":{\"managedFields\":[{\"manager\":\"";
 
         assertThat(cut(broken)).isEqualTo(broken);

@@ -95,7 +95,7 @@ class PartialListWatchTest {
     }
 
     @Test
-    void whatIsKeptIsNotListedAgainWhenThePartChanges() throws Exception {
+    void listsOnlyAddedKeysWhenShardChanges() throws Exception {
         for (String uid : List.of("a1", "b1", "c1", "d1")) {
             server.objects.put(uid, map(uid, 5));
         }
@@ -118,7 +118,7 @@ class PartialListWatchTest {
     }
 
     @Test
-    void whatAServerSendsBesideThePartIsPassedOver() throws Exception {
+    void ignoresEventsOutsideTheShard() throws Exception {
         server.script.add(sink -> {
             sink.accept(new Change<>(ListWatch.Type.ADDED, map("z1", 12)));
             sink.accept(new Change<>(ListWatch.Type.ADDED, map("a1", 13)));

@@ -277,7 +277,7 @@ class ReflectorTest {
     }
 
     @Test
-    void whoComesLaterIsShownWhatIsThere() {
+    void lateSubscriberReceivesExistingObjects() {
         run(new Lists("7", List.of(map("a", 2))));
         List<String> keys = new ArrayList<>();
 

@@ -156,7 +156,7 @@ class ResponseDecoderTest {
     }
 
     @Test
-    void whatIsOmittedIsNotReadAndTheRestIs() throws IOException {
+    void skipsOmittedFieldsAndDecodesTheRest() throws IOException {
         String pod = """
                 {"type":"ADDED","object":{"metadata":{"name":"p","labels":{"app":"x"},"annotations":{"a":"b"}},"spec":{
                 "nodeName":"n","volumes":[{"name":"v","emptyDir":{}}],"containers":[{"name":"c","command":["sh"],
@@ -199,7 +199,7 @@ class ResponseDecoderTest {
     @ParameterizedTest
     @ValueSource(strings = {"[]", "{}", "{\"type\":\"ADDED\"}", "{\"object\":{}}", "{\"type\":\"NEW\",\"object\":{}}",
         "{\"type\":\"ADDED\",\"object\":", "nonsense"})
-    void whatIsNoEventIsRefused(String text) {
+    void rejectsMalformedEvent(String text) {
         assertThatThrownBy(() -> read(frames, text)).isInstanceOf(IOException.class);
     }
 
@@ -242,7 +242,7 @@ class ResponseDecoderTest {
     }
 
     @Test
-    void whatIsNoListIsRefused() {
+    void rejectsMalformedList() {
         assertThatThrownBy(() -> frames.page("{\"items\":[]}".getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(IOException.class).hasMessageContaining("resourceVersion");
         assertThat(ResponseDecoder.refusal("<html>".getBytes(StandardCharsets.UTF_8), 502, null))

@@ -365,7 +365,7 @@ class ConfigReaderTest {
             uri: 'redis://me:hunter2@h', username: you          | redis.username | replaces the user in redis.uri
             uri: 'redis://:hunter2@h', username: a, password: b | redis.username | the credentials in redis.uri
             """)
-    void whatConflictsWithTheRedisUriIsAWarning(String settings, String key, String said)
+    void warnsOfSettingThatConflictsWithRedisUri(String settings, String key, String said)
             throws InvalidConfigException {
         assertThat(read("redis: {" + settings + "}").warnings()).singleElement().asString().contains(key, said)
                 .doesNotContain("hunter");

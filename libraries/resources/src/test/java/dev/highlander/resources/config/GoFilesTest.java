@@ -35,7 +35,7 @@ class GoFilesTest {
     }
 
     @Test
-    void whatCannotWorkSaysWhy() {
+    void rejectsUnsupportedOrInvalidSettingWithReason() {
         assertThatThrownBy(() -> read("storageType: spanner")).hasMessageContaining("Cloud Spanner is not supported");
         assertThatThrownBy(() -> read("terminationGracePeriod: soon")).hasMessageContaining("found `soon`");
         assertThatThrownBy(() -> read("{storageType: raft, raft: {members: 'a=h:1'}, remainsFollower: true}"))

@@ -84,7 +84,7 @@ class DefinitionsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void whatIsInstalledIsWhatTheFileSays(String name) throws IOException {
+    void installedCrdsMatchCommittedFiles(String name) throws IOException {
         KubernetesSerialization json = new KubernetesSerialization();
         GenericKubernetesResource file = json.unmarshal(Files.readString(COMMITTED.resolve(name)),
                 GenericKubernetesResource.class);

@@ -24,7 +24,7 @@ class SpansTest {
     }
 
     @Property(seed = "1")
-    void whatIsWrittenIsReadBack(@ForAll @LongRange(min = 0, max = 31_536_000_000_000_000L) long nanos) {
+    void durationSurvivesFormattingAndParsing(@ForAll @LongRange(min = 0, max = 31_536_000_000_000_000L) long nanos) {
         Duration span = Duration.ofNanos(nanos);
         assertThat(Spans.parse(Spans.format(span))).contains(span);
     }

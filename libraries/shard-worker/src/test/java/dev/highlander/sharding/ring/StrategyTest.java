@@ -104,7 +104,7 @@ class StrategyTest {
         "12320768-19398655", "58982400-70254591"};
 
     @Test
-    void whoCanDoTwiceAsMuchGetsTwiceAsMuch() {
+    void assignsSlotsInProportionToCapacity() {
         List<Member> members = List.of(new Member("small", 1, 0, ""), new Member("large", 2, 0, ""));
         Ring ring = new WeightedShares(WeightedShares::byCapacity).assign(Ring.EMPTY, members);
         assertThat(ring.slotsOf("large").size()).isBetween(10_922, 10_923);

@@ -51,7 +51,7 @@ class BatchesTest {
     }
 
     @Test
-    void whatComesWhileAllPlacesAreTakenGathersForTheNext() throws Exception {
+    void batchesTasksThatArriveWhileAllSlotsAreBusy() throws Exception {
         Batches batches = batches(noting());
         List<Thread> threads = new ArrayList<>();
         threads.add(begin(batches, Tasks.of("first", 1)));
@@ -75,7 +75,7 @@ class BatchesTest {
     }
 
     @Test
-    void whatHasFailedIsTriedByItself() throws Exception {
+    void retriesFailedTaskInItsOwnBatch() throws Exception {
         Batches batches = batches(noting());
         go.release(2);
         batches.process(Tasks.of("bad", 2), () -> true);
@@ -84,7 +84,7 @@ class BatchesTest {
     }
 
     @Test
-    void whoIsInterruptedWaitsUntilItsBatchHasEnded() throws Exception {
+    void interruptedCallerWaitsForItsBatchToEnd() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
         Batches batches = batches(_ -> {

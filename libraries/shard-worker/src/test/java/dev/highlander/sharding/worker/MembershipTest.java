@@ -197,7 +197,7 @@ class MembershipTest {
     }
 
     @Test
-    void whatLeavesIsFollowedNoMoreEvenIfNobodyCouldBeTold() {
+    void stopsWatchingLeavingRangeEvenIfReportFails() {
         owning();
         leave();
         store.away = true;
@@ -207,7 +207,7 @@ class MembershipTest {
 
     /** Otherwise its keys would be unprocessed while they are listed. */
     @Test
-    void whatArrivesIsAcceptedOnlyWhenWorkOnItCanBegin() {
+    void acceptsArrivingRangeOnlyWhenPrepared() {
         owning();
         store.grant(2, List.of(LOW), List.of(), new Arriving("b", 2, List.of(HIGH)));
         prepared = false;
@@ -219,7 +219,7 @@ class MembershipTest {
     }
 
     @Test
-    void whatLeavesDoesNotWaitForWhatArrives() {
+    void releasesLeavingRangeWithoutWaitingForArrivingOne() {
         owning();
         prepared = false;
         store.grant(3, List.of(), List.of(new Leaving("b", 3, "", List.of(LOW))), new Arriving("c", 2, List.of(HIGH)));

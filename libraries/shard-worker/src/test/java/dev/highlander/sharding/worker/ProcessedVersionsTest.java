@@ -19,7 +19,7 @@ class ProcessedVersionsTest {
     }
 
     @Test
-    void whatWasDoneIsKnownToTheNextOwnerAndTheOneAfter() {
+    void processedVersionsSurviveTwoHandOvers() {
         ProcessedVersions first = new ProcessedVersions();
         for (int i = 0; i < 100; i++) {
             first.done(object(i, 5), i);

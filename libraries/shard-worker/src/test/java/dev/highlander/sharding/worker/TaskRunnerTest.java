@@ -120,7 +120,7 @@ class TaskRunnerTest {
     }
 
     @Test
-    void whatFailsTooOftenIsGivenUpUntilItChanges() {
+    void deadLettersFailingObjectUntilItChanges() {
         own();
         work.start(objects);
         work.offer(objects.put("bad", 1));

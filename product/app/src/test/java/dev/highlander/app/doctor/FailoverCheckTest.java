@@ -385,7 +385,7 @@ class FailoverCheckTest {
     }
 
     @Test
-    void whatAnAccountMayNotReadIsUnknown() {
+    void reportsUnknownForResourcesTheAccountCannotRead() {
         database("StatefulSet", DISK);
         controller("[disk.example.com]");
         KubernetesClient user = cluster.client("user");

@@ -100,7 +100,7 @@ class ValidationRulesTest {
         "cidr('10.1.0.0/8').masked() == cidr('10.0.0.0/8') && cidr('10.0.0.0/8').containsCIDR('10.2.0.0/16')",
         "cidr('::/64').prefixLength() == 64 && !isCIDR('10.0.0.0/33')", "sets.contains(self.tags, ['b'])",
         "self.size in [4, 5]", "self.free == self.free"})
-    void whatIsTrueOfAnObjectIsNoProblem(String expression) {
+    void acceptsObjectOnlyWhenRuleIsTrue(String expression) {
         assertThat(lines(SPEC.formatted(rule(expression)), "{spec: " + SOME + "}", null)).isEmpty();
         assertThat(lines(SPEC.formatted(rule("!(" + expression + ")")), "{spec: " + SOME + "}", null)).hasSize(1);
     }
@@ -254,7 +254,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void whatStandsBesideARuleMustMakeSenseToo() {
+    void rejectsInvalidFieldsOfARule() {
         String rules = "{rule: ' '}, {rule: 'true', messageExpression: self.size}, {rule: 'true', messageExpression: ''}, "
                 + "{rule: 'true', message: \"a\\nb\"}, {rule: \"true ||\\nfalse\"}, {rule: 'true', message: ' '}, "
                 + "{rule: 'true', reason: Whatever}, {rule: 'true', fieldPath: .nowhere}, "

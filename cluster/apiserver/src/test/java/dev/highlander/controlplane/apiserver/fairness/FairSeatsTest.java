@@ -63,7 +63,7 @@ class FairSeatsTest {
     }
 
     @Test
-    void whoIsInterruptedOrGivesUpLeavesNoSeatBehind() throws Exception {
+    void interruptedOrTimedOutWaiterHoldsNoSeat() throws Exception {
         assertThat(seats.take("a", LONG)).isEqualTo(Outcome.SEATED);
         Thread waiting = wait("b", 1);
         waiting.interrupt();

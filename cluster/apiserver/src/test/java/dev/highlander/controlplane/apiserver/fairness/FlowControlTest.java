@@ -98,7 +98,7 @@ class FlowControlTest {
     }
 
     @Test
-    void whatKeepsTheClusterAliveSkipsTheQueue() {
+    void leaseNodeAndHealthRequestsSkipTheQueue() {
         overload();
         queue(ADMIN, QUEUE);
 

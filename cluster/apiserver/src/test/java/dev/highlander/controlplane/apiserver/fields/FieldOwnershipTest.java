@@ -40,7 +40,7 @@ class FieldOwnershipTest {
     }
 
     @Test
-    void whoChangesAValueTakesItAndWhatIsRemovedIsNobodys() {
+    void updateTakesOverChangedFieldsAndDropsRemovedOnes() {
         ObjectNode live = create("{'metadata':{'name':'x'},'data':{'a':'1','b':'1','c':'1'}}", "one");
         ObjectNode next = write(live, "{'metadata':{'name':'x'},'data':{'a':'2','c':'1','d':'1'}}", "two",
                 "2026-01-01T00:00:05Z");

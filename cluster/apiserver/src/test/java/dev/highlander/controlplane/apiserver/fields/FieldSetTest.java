@@ -29,7 +29,7 @@ class FieldSetTest {
     }
 
     @Property(seed = "1")
-    void whatIsTakenAwayAndWhatIsSharedMakeUpTheWhole(@ForAll("sets") FieldSet one, @ForAll("sets") FieldSet other) {
+    void differenceAndIntersectionMakeUpTheSet(@ForAll("sets") FieldSet one, @ForAll("sets") FieldSet other) {
         FieldSet difference = one.difference(other);
         FieldSet shared = one.intersection(other);
         assertThat(difference.union(shared)).isEqualTo(one);

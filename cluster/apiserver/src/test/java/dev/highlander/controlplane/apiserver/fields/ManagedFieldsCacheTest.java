@@ -22,7 +22,7 @@ class ManagedFieldsCacheTest {
 
     /** Caches each recorded object, then changes, empties or removes each of its values in turn. */
     @Test
-    void whatIsRememberedIsWhatWouldBeWorkedOut() {
+    void cachedManagedFieldsEqualComputedOnes() {
         int shared = 0;
         for (JsonNode step : Recordings.steps("defaults")) {
             JsonNode response = step.path("response");
@@ -44,7 +44,7 @@ class ManagedFieldsCacheTest {
     }
 
     @Test
-    void whatIsSharedCanBeChangedInACopyOnly() {
+    void sharedManagedFieldsAreMutableOnlyInACopy() {
         FieldOwnership maps = new FieldOwnership(Recordings.schemaOf("v1", "ConfigMap"), FieldSet.EMPTY);
         ObjectNode map = Json.object();
         map.putObject("data").put("größe", "1");

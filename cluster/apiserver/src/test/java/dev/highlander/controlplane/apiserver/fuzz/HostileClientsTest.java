@@ -164,7 +164,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void whoNeverReadsItsWatchIsCutOffAndHoldsUpNobody() throws Exception {
+    void closesUnreadWatchWithoutBlockingOtherClients() throws Exception {
         String big = "{\"metadata\":{\"name\":\"big\"},\"data\":{\"a\":\"" + "x".repeat(900_000) + "\"}}";
         try (WireClient deaf = server.client();
                 WatchedCollection other = new WatchedCollection(server.client(), MAPS)) {

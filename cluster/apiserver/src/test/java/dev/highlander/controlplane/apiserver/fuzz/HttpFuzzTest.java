@@ -49,7 +49,7 @@ class HttpFuzzTest {
     private int asked;
 
     @Test
-    void whateverIsAskedTheServerServesOn() throws Exception {
+    void serverSurvivesMutatedRequestsWithoutLeaks() throws Exception {
         try (FuzzedServer server = new FuzzedServer(StoreOptions.defaults(), HttpLimits.defaults());
                 WireClient client = server.client()) {
             FuzzCase warm = new FuzzCase(client, null, subjects.getFirst(), "warm", new Dice(0), recorded, binary);

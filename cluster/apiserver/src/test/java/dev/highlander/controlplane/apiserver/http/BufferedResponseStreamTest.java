@@ -15,7 +15,7 @@ class BufferedResponseStreamTest {
             (_, pieces) -> writes.add(pieces.stream().map(UTF_8::decode).collect(Collectors.joining()))));
 
     @Test
-    void whatIsFlushedTogetherIsOneChunkInOneWrite() throws IOException {
+    void flushSendsBufferedWritesAsOneChunk() throws IOException {
         stream.write("first\n".getBytes(UTF_8));
         stream.write("second\n".getBytes(UTF_8));
         stream.flush();

@@ -144,7 +144,7 @@ class HttpServerTest {
 
     /** Python's client delivers a chunk only after reading its trailing CRLF. */
     @Test
-    void whatHappensArrivesWholeBeforeTheNextThingDoes() throws Exception {
+    void streamsEachChunkBeforeTheNextIsWritten() throws Exception {
         try (RawClient client = new RawClient(server.port())) {
             client.send("GET /live HTTP/1.1\r\nHost: here\r\n\r\n");
             assertThat(client.until("\r\n\r\n")).contains("Transfer-Encoding: chunked\r\n")

@@ -48,7 +48,7 @@ class PlainPatchesTest {
         "422 | [{'op':'remove','path':''}]", "422 | [{'op':'dance','path':'/a'}]",
         "422 | [{'op':'move','from':'/o','path':'/o/i'}]",
         "400 | {'op':'add'}", "400 | [1]"})
-    void whatDoesNotApplyIsRefused(int code, String patch) {
+    void rejectsInapplicableJsonPatch(int code, String patch) {
         assertThatThrownBy(() -> json("{'a':1,'l':[1],'o':{}}", patch)).isInstanceOfSatisfying(StatusException.class,
                 e -> assertThat(e.status().code()).isEqualTo(code));
     }

@@ -107,7 +107,7 @@ class ProtobufBodyTest {
 
     @ParameterizedTest
     @MethodSource("sent")
-    void whatKubectlSendsIsWhatKubectlPrints(Sent sent) {
+    void kubectlProtobufDecodesToSameObjectAsItsJson(Sent sent) {
         ObjectNode tree = ProtobufBody.read(sent.body());
         if (sent.name().equals("deletion")) {
             assertThat(tree.toString()).isEqualTo(sent.object().toString());
@@ -204,7 +204,7 @@ class ProtobufBodyTest {
     }
 
     @Test
-    void whatGoEmbedsStandsBesideTheOtherFields() {
+    void inlinesFieldsOfEmbeddedGoStructs() {
         byte[] volume = join(field(1, text("v")), field(2, field(19, field(1, field(1, text("c"))))));
         byte[] port = join(hex("0801"), field(3, text("http")));
         byte[] probe = join(field(1, field(2, field(2, port))), hex("1005"));

@@ -90,7 +90,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void whatManyCreateAtOnceIsOneObjectWithEverybodysFields() throws Exception {
+    void concurrentAppliesCreateOneObjectWithAllFields() throws Exception {
         int clients = 8;
         CyclicBarrier together = new CyclicBarrier(clients);
         List<Callable<Integer>> tasks = new ArrayList<>();
@@ -254,7 +254,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void whoAppliedFromTheClientsSideGoesOverWithoutConflictsWithThemselves() throws Exception {
+    void migratesFromClientSideApplyWithoutSelfConflicts() throws Exception {
         String before = map("csa", "{a: x, b: x}").replace("{name: csa}", """
                 {name: csa, annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"apiVersion":"v1",
                 "kind":"ConfigMap","metadata":{"name":"csa"},"data":{"a":"x","b":"x"}}'}}""");

@@ -59,7 +59,7 @@ class FairnessTest {
     }
 
     @Test
-    void whatKeepsTheClusterAliveIsNeverRefused() throws Exception {
+    void neverThrottlesHealthAdminOrLeaseRequests() throws Exception {
         for (int i = 0; i < 20; i++) {
             assertThat(ask("probe", "10.0.0.1", "/livez").status()).isEqualTo(200);
             assertThat(ask("admin", "10.0.0.1", "/api", "system:masters").status()).isEqualTo(200);

@@ -111,7 +111,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void whoUsesASubresourceOfADeprecatedVersionIsWarned() throws Exception {
+    void warnsOnSubresourcesOfDeprecatedVersion() throws Exception {
         create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
                 """
                         metadata: {name: olds.example.com}
@@ -259,7 +259,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void whoCannotBeToldWhatBecameOfAWriteIsNotAskedToRepeatIt() throws Exception {
+    void writeWithUnknownOutcomeGets504WithoutRetryAfter() throws Exception {
         Store silent = (Store) Proxy.newProxyInstance(Store.class.getClassLoader(), new Class<?>[]{Store.class},
                 (_, method, arguments) -> method.getName().equals("commit")
                         && ((Change) arguments[0]).key().name().equals("unheard")
@@ -277,7 +277,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void whoeverIsKnownLearnsHowToCheckATokenOfAServiceAccount() throws Exception {
+    void publishedJwksVerifiesServiceAccountTokens() throws Exception {
         JsonNode issuer = tree(ask("GET", "/.well-known/openid-configuration", ""));
         assertThat(issuer.path("issuer").asText()).isEqualTo("https://kubernetes.default.svc");
         assertThat(issuer.path("jwks_uri").asText()).endsWith("/openid/v1/jwks");
@@ -299,7 +299,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void whoAmITellsWhoIsAskingAndWhen() throws Exception {
+    void selfSubjectReviewReturnsUserAndTimestamp() throws Exception {
         JsonNode review = tree(ask("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", "{}"));
         assertThat(review.path("status").path("userInfo").path("username").asText()).isEqualTo("admin");
         assertThat(review.path("metadata").path("creationTimestamp").asText()).isNotEmpty();

@@ -99,7 +99,7 @@ class ShardedListsTest {
     }
 
     @Test
-    void whatIsSharedByNamespaceStaysTogether() throws IOException {
+    void shardingByNamespaceKeepsANamespaceTogether() throws IOException {
         String byNamespace = LOWER.replace("uid", "namespace");
 
         assertThat(names(list(query(byNamespace))).size()).isIn(0, 40);

@@ -50,7 +50,7 @@ class SigningRequestsTest {
     }
 
     @Test
-    void whoIsApprovedGetsACertificateForTheirOwnKey() throws Exception {
+    void approvedRequestGetsCertificateForItsKey() throws Exception {
         ObjectNode made = server.ask(ADMIN, "POST", PATH, request("ann", CLIENT, "CN=ann,O=team", "client auth"), 201);
         assertThat(made.at("/spec/username").asText()).isEqualTo("admin");
         assertThat(made.at("/spec/groups/0").asText()).isEqualTo("system:masters");
@@ -69,7 +69,7 @@ class SigningRequestsTest {
     }
 
     @Test
-    void whatASignerCannotSignFails() throws Exception {
+    void failsRequestWithWrongSubjectForItsSigner() throws Exception {
         server.ask(ADMIN, "POST", PATH, request("node", CLIENT + "-kubelet", "CN=ann,O=team", "client auth"), 201);
         server.ask(ADMIN, "PATCH", PATH + "/node/approval", APPROVED, 200);
         assertThat(awaitStatus("node", "/conditions/1/message")).contains("system:nodes");

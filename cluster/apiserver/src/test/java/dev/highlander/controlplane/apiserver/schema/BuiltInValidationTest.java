@@ -26,7 +26,7 @@ class BuiltInValidationTest {
     }
 
     @Test
-    void whatObserversWriteIsNotHeldToRules() {
+    void doesNotValidateNodeStatus() {
         assertThat(faults("Node", "{'status':{'phase':'Dreaming','nodeInfo':{}}}")).isEmpty();
     }
 

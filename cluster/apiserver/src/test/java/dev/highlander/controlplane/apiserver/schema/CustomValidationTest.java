@@ -115,7 +115,7 @@ class CustomValidationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"(?=a)", "(?<!a)b", "(a)\\1", "a++", "(", "[a", "a\\"})
-    void whatGoDoesNotAcceptIsNoPattern(String pattern) {
+    void rejectsPatternsThatGoRejects(String pattern) {
         assertThatThrownBy(() -> TextPattern.compile(pattern)).isInstanceOf(IllegalArgumentException.class);
     }
 

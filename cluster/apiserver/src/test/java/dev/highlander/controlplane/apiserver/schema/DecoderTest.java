@@ -57,7 +57,7 @@ class DecoderTest {
         "Pod | {not json | the object provided is unrecognized (must be of type Pod): couldn't get version/kind; json parse error",
         "Pod | [] | the object provided is unrecognized (must be of type Pod)", "Pod | {}x | json parse error",
         "Pod | {}{} | trailing"})
-    void whatCannotBeUnderstoodIsToldInKubernetesWords(String kind, String body, String words) {
+    void reportsUndecodableBodyWithKubernetesMessage(String kind, String body, String words) {
         assertThatThrownBy(() -> json(kind(kind), body, FieldValidation.IGNORE)).isInstanceOf(DocumentException.class)
                 .hasMessageContaining(words);
     }
@@ -85,7 +85,7 @@ class DecoderTest {
     }
 
     @Test
-    void whatGoWouldNotWriteGoesAndWhatItAlwaysWritesComes() {
+    void omitsAndAddsEmptyFieldsAsGoDoes() {
         ObjectNode pod = json(POD,
                 "{'metadata':{'labels':{},'annotations':null,'name':'p'},'spec':{'hostNetwork':false,"
                         + "'automountServiceAccountToken':false,'nodeName':'','tolerations':[],'containers':[{'name':'a','env':[{'name':'E','value':''}],"

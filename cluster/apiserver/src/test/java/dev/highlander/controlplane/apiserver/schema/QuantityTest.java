@@ -31,7 +31,7 @@ class QuantityTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "lots", "1 Gi", "--1", "1..2", "1Q", "1mi", "Mi", "1eM", "1e9999", "0x10", "1e", "NaN",
         "1K"})
-    void whatIsNoAmountIsRefused(String text) {
+    void rejectsMalformedQuantity(String text) {
         assertThatThrownBy(() -> Quantity.parse(text)).isInstanceOf(DocumentException.class).message()
                 .satisfies(message -> assertThat(message).containsAnyOf("quantities must match",
                         "unable to parse quantity's suffix"));

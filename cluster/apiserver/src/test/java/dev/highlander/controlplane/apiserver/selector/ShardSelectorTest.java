@@ -49,7 +49,7 @@ class ShardSelectorTest {
         "shardRange(object.metadata.uid, '0x0000000000000000', '0x8000000000000000') || # expected shardRange",
         "object.metadata.uid # expected shardRange",
     })
-    void whatIsWrongIsNamed(String selector, String reason) {
+    void rejectsInvalidSelectorWithReason(String selector, String reason) {
         assertThatThrownBy(() -> ShardSelector.parse(selector)).isInstanceOf(StatusException.class)
                 .hasMessageContaining(reason);
     }

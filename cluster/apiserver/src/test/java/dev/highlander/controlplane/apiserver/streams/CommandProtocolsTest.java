@@ -171,7 +171,7 @@ class CommandProtocolsTest {
     }
 
     @Test
-    void whoSpeaksNothingKnownIsRefused() {
+    void rejectsExecWithUnknownProtocolOrNoStream() {
         assertThatThrownBy(() -> open("/exec?command=0&stdout=true", new RecordingListener(), "v9.channel.k8s.io"))
                 .isInstanceOf(CompletionException.class).hasStackTraceContaining("400");
         assertThatThrownBy(() -> open("/exec?command=0", new RecordingListener(), "v5.channel.k8s.io"))

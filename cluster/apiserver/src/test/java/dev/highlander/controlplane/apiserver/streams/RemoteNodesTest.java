@@ -111,12 +111,12 @@ class RemoteNodesTest {
     }
 
     @Test
-    void whatContainersUseComesAsItWasCounted() throws Exception {
+    void returnsContainerUsageAsTheNodeReportsIt() throws Exception {
         assertThat(nodes.usage("node-a")).isEqualTo(node.usage("node-a"));
     }
 
     @Test
-    void whatTheNodeRefusesIsToldInItsWords() {
+    void passesOnTheNodesErrorMessages() {
         assertThatThrownBy(() -> nodes.exec("node-a", new Target("default", "ended", "main"), List.of("0"),
                 new Wanted(false, true, true, false))).isInstanceOf(NotRunningException.class)
                 .hasMessage("container \"main\" is not running");

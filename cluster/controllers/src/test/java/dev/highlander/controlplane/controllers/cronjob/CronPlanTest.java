@@ -74,7 +74,7 @@ class CronPlanTest {
     }
 
     @Test
-    void whatWasForbiddenIsMadeUpForOnceTheWayIsFree() {
+    void startsForbiddenRunOnceActiveJobCompletes() {
         Job over = job(NOON, "Complete");
         CronJob cronJob = with(cronJob().withNewStatus().withLastScheduleTime(NOON.toString())
                 .addToActive(Events.reference(over)).endStatus().build(), "Forbid");
@@ -86,7 +86,7 @@ class CronPlanTest {
     }
 
     @Test
-    void whoMissedMuchMakesOneJobAndSaysSo() {
+    void manyMissedTimesGiveOneJobAndAnEvent() {
         CronPlan plan = plan(cronJob().build(), NOON.plus(Duration.ofHours(2)));
         assertThat(plan.due()).isEqualTo(NOON.plus(Duration.ofHours(2)));
         assertThat(plan.news()).extracting(CronEvent::reason).containsExactly(Reason.TOO_MANY_MISSED_TIMES);

@@ -51,7 +51,7 @@ class SlicePlanTest {
     }
 
     @Test
-    void whatComesGoesWhereSomethingIsWrittenAnyway() {
+    void addsEndpointToSliceThatIsUpdatedAnyway() {
         settle(Map.of(WEB, endpoints(0, 150)));
         writes = 0;
         settle(Map.of(WEB, Stream.concat(endpoints(1, 150).stream(), endpoints(200, 201).stream()).toList()));

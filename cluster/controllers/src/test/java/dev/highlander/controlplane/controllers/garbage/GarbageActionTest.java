@@ -82,7 +82,7 @@ class GarbageActionTest {
     }
 
     @Test
-    void whatIsBeingDeletedAlreadyIsLeftToIt() {
+    void keepsObjectThatIsAlreadyBeingDeleted() {
         assertThat(decide(deleting(item("a", "o1"), "x.io/other"), Map.of("o1", OwnerState.ABSENT)))
                 .isInstanceOf(GarbageAction.Keep.class);
     }

@@ -28,7 +28,7 @@ class GarbageSimulationTest {
     private static final ApiResource MAPS = new ApiResource("", "v1", "configmaps", "ConfigMap", true, Set.of());
 
     @Property(seed = "1", tries = 400)
-    void whatLostAllItsOwnersGoesAndNothingElse(@ForAll long seed) {
+    void collectsOnlyObjectsThatLostAllOwners(@ForAll long seed) {
         Simulation simulation = new Simulation(new Random(seed));
         for (int i = 0; i < 120; i++) {
             simulation.step(i);

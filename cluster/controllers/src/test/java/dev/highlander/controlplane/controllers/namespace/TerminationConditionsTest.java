@@ -21,7 +21,7 @@ class TerminationConditionsTest {
     }
 
     @Test
-    void whatIsLeftIsCountedByResourceAndByFinalizer() {
+    void countsRemainingContentByResourceAndFinalizer() {
         List<NamespaceCondition> conditions = TerminationConditions
                 .of(remains(Map.of("pods.", 1, "configmaps.", 2), Map.of("x.io/f", 2)), null, NOW);
 

@@ -27,7 +27,7 @@ class TemplateTest {
     }
 
     @Test
-    void whatComesBackFromTheApiServerIsTheSameTemplate() {
+    void templateAndHashSurviveSerialization() {
         Template template = Template.of(template("i:1"));
         ControllerRevision stored = Serialization.unmarshal(Serialization.asJson(revision("i:1", 1)),
                 ControllerRevision.class);

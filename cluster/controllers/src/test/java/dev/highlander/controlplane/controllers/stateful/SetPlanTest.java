@@ -75,7 +75,7 @@ class SetPlanTest {
     }
 
     @Test
-    void whoeverScalesToNothingWhilePodsAreInTroubleKeepsThemUntilTheyAreWell() {
+    void scaleToZeroWaitsForUnhealthyPods() {
         run();
         world.replicas(0);
         world.down(1);

@@ -58,7 +58,7 @@ class LocalDirectoriesTest {
     }
 
     @Test
-    void whateverAVolumeSaysNothingButItsOwnDirectoryIsDeleted(@TempDir Path elsewhere) throws Exception {
+    void refusesToDeleteDirectoryOutsideTheVolume(@TempDir Path elsewhere) throws Exception {
         for (String name : new String[]{"pvc-1234", "..", "."}) {
             PersistentVolume trick = new PersistentVolumeBuilder(make()).editMetadata().withName(name).endMetadata()
                     .editSpec().withNewLocal().withPath(elsewhere.toString()).endLocal().endSpec().build();

@@ -102,7 +102,7 @@ class EnvironmentTest {
     }
 
     @Test
-    void whatIsMissingIsNamedUnlessItIsOptional() throws Exception {
+    void namesMissingKeyOrSecretUnlessOptional() throws Exception {
         ContainerBuilder missing = new ContainerBuilder().withName("main").addNewEnv().withName("X").withNewValueFrom()
                 .withNewConfigMapKeyRef("nope", "conf", false).endValueFrom().endEnv();
         assertThatThrownBy(() -> resolve(missing.build())).hasMessage("couldn't find key nope in ConfigMap shop/conf");

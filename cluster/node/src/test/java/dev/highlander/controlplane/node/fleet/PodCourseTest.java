@@ -54,7 +54,7 @@ class PodCourseTest {
     }
 
     @Test
-    void whatAnAnnotationMayBeIsSaid() {
+    void rejectsInvalidAnnotationWithExpectedValues() {
         assertThatThrownBy(() -> PodCourse.STEADY
                 .withOverridesOf(pod(Map.of(), Map.of("simulation.highlander.plexobject.io/exit-code", "256"))))
                 .hasMessage("annotation simulation.highlander.plexobject.io/exit-code:"

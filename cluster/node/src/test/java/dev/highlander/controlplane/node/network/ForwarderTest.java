@@ -70,7 +70,7 @@ class ForwarderTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoHasClosedListensNoMore(Protocol protocol) throws Exception {
+    void closeFreesThePort(Protocol protocol) throws Exception {
         Listen listen = new Listen(protocol, "127.0.72.1", 7272); // below the ephemeral port range
         for (int i = 0; i < 100; i++) {
             try (Forwarder _ = Forwarder.open(listen, backends)) {

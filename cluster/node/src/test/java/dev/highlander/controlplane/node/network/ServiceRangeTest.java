@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class ServiceRangeTest {
     @Test
-    void whoBelongsToTheClusterIsFoundByTheAddress() {
+    void derivesWellKnownAddressesAndBoundsFromCidr() {
         ServiceRange range = ServiceRange.parse("10.97.128.0/20");
         assertThat(range).hasToString("10.97.128.0/20");
         assertThat(range.apiServer()).isEqualTo("10.97.128.1");
@@ -21,7 +21,7 @@ class ServiceRangeTest {
     }
 
     @Test
-    void whatIsNoRangeIsRefused() {
+    void rejectsInvalidCidr() {
         for (String wrong : List.of("10.96.0.0", "10.96.0.0/33", "10.96.0.0/4", "10.96.0.1/16", "10.300.0.0/16",
                 "services/16", "")) {
             assertThatThrownBy(() -> ServiceRange.parse(wrong)).isInstanceOf(IllegalArgumentException.class)

@@ -32,7 +32,7 @@ class EvictionsTest {
     }
 
     @Test
-    void whoUsesMoreThanAskedForGoesFirstThenTheLessImportantThenTheLargest() {
+    void evictsByExceededRequestThenPriorityThenUsage() {
         assertThat(first(use("modest", 0, "100Mi", 90 * MIB), use("greedy", 1000, "10Mi", 20 * MIB)))
                 .isEqualTo("greedy");
         assertThat(first(use("important", 10, "0", 90 * MIB), use("unimportant", 0, "0", MIB)))
@@ -73,7 +73,7 @@ class EvictionsTest {
     }
 
     @Test
-    void whoWritesMoreThanAllowedIsToldWhere() {
+    void namesTheExceededStorageLimit() {
         Pod pod = new PodBuilder().withNewMetadata().withName("p").endMetadata().withNewSpec().addNewContainer()
                 .withName("main").withNewResources().addToLimits("ephemeral-storage", new Quantity("1Mi"))
                 .endResources().endContainer().addNewVolume().withName("cache").withNewEmptyDir()

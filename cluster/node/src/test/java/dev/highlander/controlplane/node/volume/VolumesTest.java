@@ -176,7 +176,7 @@ class VolumesTest {
     }
 
     @Test
-    void whatIsMissingIsNamedUnlessItIsOptional() throws Exception {
+    void namesMissingConfigMapUnlessOptional() throws Exception {
         assertThatThrownBy(() -> prepare(mapVolume()))
                 .hasMessage("MountVolume.SetUp failed for volume \"conf\" : configmap \"conf\" not found");
         Volume optional = new VolumeBuilder().withName("conf").withNewConfigMap().withName("conf").withOptional(true)

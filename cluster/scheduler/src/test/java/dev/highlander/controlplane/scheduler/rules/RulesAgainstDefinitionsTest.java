@@ -55,7 +55,7 @@ class RulesAgainstDefinitionsTest {
     }
 
     @Property(seed = "1", tries = 300)
-    void whoIsNotHeededChangesNothingElsewhereByGoing(@ForAll long seed) {
+    void removingIgnoredPodChangesNoFilterResultOnOtherNodes(@ForAll long seed) {
         Random random = new Random(seed);
         nodes.clear();
         standing.clear();

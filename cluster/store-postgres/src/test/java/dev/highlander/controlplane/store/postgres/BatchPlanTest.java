@@ -39,7 +39,7 @@ class BatchPlanTest {
     }
 
     @Test
-    void whatWouldTakeEffectIsSentAndTheRestIsSettledLater() {
+    void batchesApplicableChangesAndRefusesConflictingOnes() {
         Pending creation = create(B);
         Pending late = create(A);
         Pending update = update(A, 1);
@@ -54,7 +54,7 @@ class BatchPlanTest {
     }
 
     @Test
-    void whoExpectsARevisionThatTheBatchItselfWouldGiveWaitsUntilItIsKnown() {
+    void defersChangeThatExpectsARevisionOfTheSameBatch() {
         Pending creation = create(B);
         Pending hopeful = update(B, 2);
         Pending after = update(A, 1);

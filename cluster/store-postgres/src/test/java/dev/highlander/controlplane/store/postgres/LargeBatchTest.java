@@ -56,7 +56,7 @@ class LargeBatchTest {
     }
 
     @Test
-    void whatQueuesUpBehindALockIsWrittenInBatchesThatThePreviousReleaseCanRead() throws Exception {
+    void splitsBacklogIntoBatchesThatPreviousReleaseCanRead() throws Exception {
         try (Store store = open();
                 Connection other = server.connect(database);
                 Statement lock = other.createStatement()) {

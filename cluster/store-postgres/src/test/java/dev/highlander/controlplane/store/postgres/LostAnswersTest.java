@@ -71,7 +71,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void whoeverGivesUpIsToldThatItIsNotKnown() throws Exception {
+    void timedOutCommitReportsUnknownOutcome() throws Exception {
         proxy.silence(Direction.TO_CLIENT);
 
         CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));
@@ -87,7 +87,7 @@ class LostAnswersTest {
     }
 
     @Test
-    void whatCannotBeSentIsRefusedAndNeverMade() throws Exception {
+    void unsentCommitFailsAndIsNeverApplied() throws Exception {
         proxy.sever();
 
         CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));

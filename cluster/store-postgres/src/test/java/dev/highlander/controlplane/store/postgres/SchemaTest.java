@@ -95,7 +95,7 @@ class SchemaTest {
     }
 
     @Test
-    void whatCannotBeUsedIsSaidWithoutSecrets() {
+    void rejectsInvalidConfigWithoutPrintingSecrets() {
         assertThatThrownBy(() -> PostgresStoreConfig.builder("postgres://user:secret@host/db"))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("jdbc:postgresql://")
                 .hasMessageNotContaining("secret");

@@ -52,7 +52,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatIsAcknowledgedByOneIsInTheLatestViewOfTheOther(boolean redis) throws Exception {
+    void acknowledgedWriteIsInLatestViewOfOtherServer(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
 
@@ -99,7 +99,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatOneHasDeletedTheOtherMayCreateAtOnce(boolean redis) throws Exception {
+    void recreatesKeyRightAfterOtherServerDeletesIt(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
         for (int i = 0; i < 100; i++) {
@@ -113,7 +113,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whoeverIsRefusedIsShownWhatTheOtherHasWritten(boolean redis) throws Exception {
+    void conflictReturnsEntryWrittenByOtherServer(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
         Revision stale = add(one, KEY).revision();

@@ -25,7 +25,7 @@ public abstract class CompactionContract extends StoreContract {
     private static final Range ALL = Range.collection("configmaps");
 
     @Test
-    void whatStoodBeforeACompactionIsGoneAndTheRestStays() throws Exception {
+    void compactionDropsOnlyEarlierRevisions() throws Exception {
         Store store = open();
         for (int i = 1; i <= 200; i++) {
             add(store, key("default", "n" + i));
@@ -103,7 +103,7 @@ public abstract class CompactionContract extends StoreContract {
     }
 
     @Test
-    void whatIsTooOldIsForgotten() throws Exception {
+    void compactsHistoryOlderThanRetention() throws Exception {
         AtomicLong clock = new AtomicLong(Long.MAX_VALUE - 5);
         Store store = open(
                 StoreOptions.defaults().timedBy(clock::get).keeping(1_000_000, 1 << 30, Duration.ofMinutes(5)));

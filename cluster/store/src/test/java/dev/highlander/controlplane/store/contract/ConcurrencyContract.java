@@ -63,7 +63,7 @@ public abstract class ConcurrencyContract extends StoreContract {
     }
 
     @Test
-    void whoeverWasAnsweredReadsItsOwnWriteAndEverybodySeesTimeGoForward() throws Exception {
+    void writersReadOwnWritesAndRevisionsOnlyGrow() throws Exception {
         Store store = open();
         together(8, thread -> {
             Key key = key("default", "of-" + thread);

@@ -163,7 +163,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void whoeverSeesAChangeAlsoSeesItInAView() throws Exception {
+    void watchedEventIsAlreadyVisibleInView() throws Exception {
         Store store = open();
         try (Watch watch = store.watch(ALL, Revision.ZERO)) {
             for (int i = 0; i < 500; i++) {

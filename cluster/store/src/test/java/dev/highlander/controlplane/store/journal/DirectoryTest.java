@@ -37,7 +37,7 @@ class DirectoryTest {
     Path folder;
 
     @Test
-    void whatWasWrittenIsThereAfterARestart() throws Exception {
+    void writesSurviveRestart() throws Exception {
         Path directory = folder.resolve("not/there/yet");
         Event created;
         try (Store store = JournalStore.open(directory, StoreOptions.defaults())) {

@@ -78,7 +78,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatIsOnItsWayToTheDiskIsSeenByNobody() throws Exception {
+    void writeIsInvisibleUntilDurable() throws Exception {
         try (Watch watch = store.watch(ALL, Revision.ZERO)) {
             CompletableFuture<Outcome> answer = create("a");
             log.arrived.acquire();
@@ -113,7 +113,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatArrivesMeanwhileIsOneBatch() throws Exception {
+    void groupsWritesThatArriveDuringAFlushIntoOneBatch() throws Exception {
         List<CompletableFuture<Outcome>> answers = new ArrayList<>();
         answers.add(create("first"));
         log.arrived.acquire();

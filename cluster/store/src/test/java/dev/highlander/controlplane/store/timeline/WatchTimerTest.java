@@ -32,7 +32,7 @@ class WatchTimerTest {
     }
 
     @Test
-    void whoIsWokenByItFindsThatItMustBeSetAgain() throws InterruptedException {
+    void alarmIsUnsetAfterItFires() throws InterruptedException {
         alarm.set(System.nanoTime() + Duration.ofMillis(1).toNanos());
 
         assertThat(rings.tryAcquire(1, TimeUnit.MINUTES)).isTrue();

@@ -40,7 +40,7 @@ class FaultReportTest {
     }
 
     @Test
-    void whatIsPromisedIsJudged() {
+    void reportsEachViolatedGuarantee() {
         assertThat(row(Fault.STOP, true, run(0, 3, 0, true, 1)).faults()).isEmpty();
         assertThat(row(Fault.KILL, true, run(1, 0, 0, true, 1)).faults()).containsExactly("DOUBLE EFFECTS");
         assertThat(row(Fault.KILL, true, run(0, 0, 1, true, 1)).faults()).containsExactly("EPOCH REGRESSION");

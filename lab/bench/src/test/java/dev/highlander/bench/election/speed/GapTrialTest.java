@@ -32,7 +32,7 @@ class GapTrialTest {
     }
 
     @Test
-    void whatTheOldOwnerDoesAfterwardsIsDouble() {
+    void countsOldOwnersEffectsAfterTakeoverAsDoubles() {
         GapRun run = judge(effect(90, "a", 1), effect(150, "b", 2), effect(151, "a", 1), effect(152, "b", 2),
                 effect(153, "a", 1));
         assertThat(run.doubles()).isEqualTo(2);
@@ -40,7 +40,7 @@ class GapTrialTest {
     }
 
     @Test
-    void whatIsRefusedHasNotHappenedAndALaterTurnOfTheOldOwnerIsItsRight() {
+    void rejectedEffectsAndLaterEpochsAreNotDoubles() {
         GapRun run = judge(effect(90, "a", 1), effect(150, "b", 2), seen(151, Sighting.Kind.EFFECT, "a", 1, false),
                 effect(190, "a", 3));
         assertThat(run.doubles()).isZero();

@@ -60,7 +60,7 @@ class SpeedReportTest {
     }
 
     @Test
-    void whoIsNotFollowedMissesTheAim() {
+    void runWithoutTakeoverMissesTheTarget() {
         GapRow row = new GapRow(Part.KILL, "redis 7", StoreKind.REDIS, "highlander", true, Duration.ofSeconds(2),
                 List.of(new GapRun(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(1)), 0),
                         GapRun.NOT_TAKEN_OVER),
@@ -122,7 +122,7 @@ class SpeedReportTest {
     }
 
     @Test
-    void whatFailedIsAFailureAndWhatCanNotBeHadIsNot() {
+    void failedStoreFailsReportButUnavailableStoreDoesNot() {
         assertThat(report(List.of(new Missing("postgres", "all", "none", false))).hasFailed()).isFalse();
         assertThat(report(List.of(new Missing("postgres", "all", "it ended", true))).hasFailed()).isTrue();
     }

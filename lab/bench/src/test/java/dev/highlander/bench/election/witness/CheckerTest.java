@@ -56,7 +56,7 @@ class CheckerTest {
     }
 
     @Test
-    void whatTheFenceRefusedIsStaleAndNotDouble() {
+    void countsFencedEffectAsStaleNotDouble() {
         effect(1, A, 1, true);
         raise(10, B, 2, true);
         effect(11, A, 1, false);
@@ -89,7 +89,7 @@ class CheckerTest {
     }
 
     @Test
-    void whoStoodStillBeforeItsFirstWordIsStaleButNoRegression() {
+    void countsLateFirstRaiseAsStaleNotRegression() {
         effect(1, A, 1, true);
         raise(10, B, 3, true);
         raise(20, HolderId.of("c", "1"), 2, false);

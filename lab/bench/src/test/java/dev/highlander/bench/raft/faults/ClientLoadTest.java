@@ -15,7 +15,7 @@ class ClientLoadTest {
     }
 
     @Test
-    void whatWasNotDoneIsUnknownUnlessItWasARead() {
+    void failedWriteHasUnknownOutcomeAndFailedReadDoesNot() {
         NodeAnswer failed = answer(false, "no leader");
         assertThat(ClientLoad.outcome(new Action.Read(), failed)).isEqualTo(new Outcome.Failed());
         assertThat(ClientLoad.outcome(new Action.Write("x"), failed)).isEqualTo(new Outcome.Unknown());
@@ -23,7 +23,7 @@ class ClientLoadTest {
     }
 
     @Test
-    void whatWasDoneTellsTheEntry() {
+    void parsesEntryFromSuccessfulResponse() {
         Entry entry = new Entry("x", 7);
         assertThat(ClientLoad.outcome(new Action.Read(), answer(true, "7", "x"))).isEqualTo(new Outcome.Done(entry));
         assertThat(ClientLoad.outcome(new Action.Read(), answer(true))).isEqualTo(new Outcome.Done(Entry.ABSENT));

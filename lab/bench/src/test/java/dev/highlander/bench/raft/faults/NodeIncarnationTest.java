@@ -29,7 +29,7 @@ class NodeIncarnationTest {
     }
 
     @Test
-    void whoWasToldOfItsLossOrHasEndedOwnsNoLonger() {
+    void ownershipEndsAtLossExitOrDeadline() {
         NodeEvent holds = event(11, Kind.HOLDS, "7", "600");
         assertThat(reigns(OptionalLong.empty(), GAINED, holds, event(300, Kind.LOST, "7", "RELEASED")))
                 .containsExactly(new Reign("a", 2, 7, 10, 300));
@@ -40,7 +40,7 @@ class NodeIncarnationTest {
     }
 
     @Test
-    void whatIsNotKnownForCertainDoesNotCount() {
+    void countsOnlyConfirmedOwnershipTime() {
         assertThat(reigns(OptionalLong.of(50), GAINED)).containsExactly(new Reign("a", 2, 7, 10, 10));
         assertThat(reigns(OptionalLong.empty(), GAINED, event(11, Kind.HOLDS, "7", "600"),
                 event(700, Kind.GAINED, "9"), event(701, Kind.HOLDS, "9", "1300")))

@@ -159,7 +159,7 @@ class NodeNetworkTest {
     }
 
     @Test
-    void whatCanNotBeRunSaysWhy() {
+    void failedSystemToolReportsItsOutput() {
         assertThatThrownBy(() -> SystemTool.run("sh", "-c", "echo nonsense; exit 3"))
                 .isInstanceOf(IOException.class).hasMessageContaining("nonsense");
         assertThat(SystemTool.isInstalled("sh")).isTrue();

@@ -48,7 +48,7 @@ class RaftFaultReportTest {
     }
 
     @Test
-    void whatIsPromisedIsJudged() {
+    void reportsEachViolatedGuarantee() {
         RaftFaultRun fine = run(1, 1, true, true);
         assertThat(row(RaftFault.KILL_LEADER, fine).faults()).isEmpty();
         assertThat(row(RaftFault.KILL_LEADER, fine, run(1, 1, true, true, "lost")).faults())

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 class StallingDiskTest {
     @Test
-    void whoWritesWaitsUntilItGoesOn() throws Exception {
+    void writeBlocksUntilDiskIsThawed() throws Exception {
         StallingDisk disk;
         try {
             disk = StallingDisk.make();

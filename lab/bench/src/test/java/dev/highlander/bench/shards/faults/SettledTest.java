@@ -15,7 +15,7 @@ class SettledTest {
     private static final HashRange HIGH = new HashRange(1L << 31, HashRange.LAST);
 
     @Test
-    void whatAKilledProcessHadIsNotSettledBeforeAnotherHasIt() {
+    void shardOfKilledProcessIsUnsettledUntilTakenOver() {
         Settled settled = new Settled(2, Set.of("killed"));
         assertThat(settled).as("its shard names it until its lease is over")
                 .rejects(List.of(shard("a", "killed", LOW), shard("b", "one", HIGH)));

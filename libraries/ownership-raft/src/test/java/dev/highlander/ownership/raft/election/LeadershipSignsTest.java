@@ -17,7 +17,7 @@ class LeadershipSignsTest {
     }
 
     @Test
-    void whoIsNotHeardIsReplaced() {
+    void attributesChangeAfterSilenceToTimeout() {
         signs.elected("a", 1, 100);
         signs.heard("a", 1, 1_000);
         assertThat(signs.elected("b", 2, 1_400)).isEqualTo(new Change("a", 400, Cause.TIME_OUT));
@@ -42,7 +42,7 @@ class LeadershipSignsTest {
     }
 
     @Test
-    void whoIsAskedToLeadTakesOver() {
+    void attributesRequestedChangeToTransfer() {
         signs.elected("a", 1, 100);
         signs.heard("a", 1, 1_000);
         signs.askedToLead();
@@ -50,7 +50,7 @@ class LeadershipSignsTest {
     }
 
     @Test
-    void whatWasAskedForUnderAnEarlierLeaderIsForgotten() {
+    void forgetsTransferRequestOfEarlierLeader() {
         signs.elected("a", 1, 100);
         signs.askedToLead();
         signs.voteAsked("c", 2, false);
@@ -79,7 +79,7 @@ class LeadershipSignsTest {
     }
 
     @Test
-    void whoStepsDownAndIsElectedAgainSaysSo() {
+    void attributesReelectionToStepDown() {
         signs.elected("b", 1, 0);
         signs.stoppedLeading();
         assertThat(signs.elected("b", 2, 500)).isEqualTo(new Change("b", -1, Cause.STEPPED_DOWN));

@@ -22,7 +22,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoIsAloneWaitsAndSaysForWhom() {
+    void waitsAndNamesUnreachableMembers() {
         assertThat(decide("a", TOGETHER, Map.of("b", GONE))).isInstanceOfSatisfying(Admission.Step.Wait.class,
                 wait -> assertThat(wait.reason()).contains("no response from: b, c").contains("Connection refused")
                         .contains("raft recover"));
@@ -35,7 +35,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoComesSecondToABeginningBeginsTheSame() {
+    void bootstrapsWithSameMembersAsPeerThatJustDid() {
         GroupReport fresh = part(0, null, Set.of("a", "b", "c"), Set.of(), -1);
 
         assertThat(decide("a", TOGETHER, Map.of("b", fresh, "c", NONE)))
@@ -69,7 +69,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoIsLateToABeginningThatItHasSeenComingBegins() {
+    void bootstrapsLateOnlyIfItSawAllPeersWithoutLog() {
         GroupReport leads = part(1, "b", Set.of("a", "b", "c"), Set.of(), 0);
 
         assertThat(Admission.decide("a", TOGETHER, Map.of("b", leads, "c", leads), Set.of("b", "c")))
@@ -87,7 +87,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoIsOutJoins() {
+    void nonMemberJoins() {
         GroupReport leads = part(4, "b", Set.of("b", "c"), Set.of(), 18);
 
         assertThat(decide("a", TOGETHER, Map.of("b", leads, "c", leads)))
@@ -95,7 +95,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoIsAListenerAlreadyOnlyBegins() {
+    void listenerJoinsWithoutBeingAddedAgain() {
         GroupReport leads = part(4, "b", Set.of("b", "c"), Set.of("a"), 18);
 
         assertThat(decide("a", TOGETHER, Map.of("b", leads, "c", leads)))
@@ -115,7 +115,7 @@ class AdmissionTest {
     }
 
     @Test
-    void whoMayNotBeginWaitsForTheOneThatMay() {
+    void waitsForTheNodeThatMayBootstrap() {
         assertThat(decide("b-1", new Founding.Denied("b-0 must bootstrap it"), Map.of("b-0", NONE)))
                 .isEqualTo(new Admission.Step.Wait("b-0 must bootstrap it; b-0 has no log"));
     }

@@ -56,7 +56,7 @@ class DnsMembersTest {
     }
 
     @Test
-    void whatIsOfAnotherFormIsRefusedWithTheFormThatIsExpected() {
+    void rejectsMalformedSettingsWithExpectedForm() {
         Names names = names(Map.of(), Map.of());
 
         assertThatThrownBy(() -> new DnsMembers("dns:service", "a-0", 3, names))

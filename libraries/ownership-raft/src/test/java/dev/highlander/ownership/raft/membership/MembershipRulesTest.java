@@ -32,13 +32,13 @@ class MembershipRulesTest {
     }
 
     @Test
-    void whoHasGoneForLongIsTakenOut() {
+    void removesMemberGoneForGracePeriod() {
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", GRACE, GRACE))))
                 .contains(new Change.Remove("c"));
     }
 
     @Test
-    void whoIsStillNamedOrHeardOrHasJustGoneStays() {
+    void keepsMemberThatIsListedReachableOrWithinGrace() {
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", NEVER, null)))).isEmpty();
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", Duration.ZERO, NEVER)))).isEmpty();
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", NEVER, GRACE.minusNanos(1))))).isEmpty();

@@ -163,7 +163,7 @@ class GroupStateTest {
     }
 
     @Test
-    void whoIsNoMemberAnyMoreHoldsNobodyUp() {
+    void formerMemberDoesNotBlockVersionAdoption() {
         write(new Command.Announce("a", 2));
         write(new Command.Announce("gone", 1));
         assertThat(write(new Command.Adopt(2, Set.of("a"))).done()).isTrue();

@@ -69,7 +69,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoHasACertificateOfTheSameAuthorityIsLetIn() throws Exception {
+    void acceptsCertificateFromSameCa() throws Exception {
         assertThat(server.call(peer("peer").channels())).contains(node.certificate());
         assertThat(log.lines(REFUSED)).isEmpty();
     }
@@ -97,7 +97,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoShowsNoCertificateIsRefused() throws Exception {
+    void rejectsClientWithoutCertificate() throws Exception {
         GrpcTlsConfig nameless = GrpcTlsConfig.newBuilder().setMutualTls(false)
                 .setTrustManager(new NodeTrustManager(peer("nameless"))).setSslProvider(SslProvider.JDK)
                 .setProtocols("TLSv1.3").build();
@@ -109,7 +109,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoDoesNotSpeakTlsIsRefused() throws Exception {
+    void rejectsPlaintextClient() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 InputStream answer = socket.getInputStream()) {
             socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -120,7 +120,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoOnlyLooksWhetherSomebodyListensIsNotToldOf() throws Exception {
+    void doesNotLogConnectionWithoutHandshake() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             assertThat(socket.isConnected()).isTrue();
         }
@@ -160,7 +160,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whatAStrangerCallsItselfStaysInItsLine() throws Exception {
+    void escapesAndTruncatesRejectedSubjectInLog() throws Exception {
         TlsFiles foreign = other.files(folder.resolve("foreign"), "a\\\"\\0A" + "b".repeat(300));
         TestAuthority.write(foreign.ca(), authority.certificate());
 
@@ -208,7 +208,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoWasLetInOnceIsAskedAgainAfterItsAuthorityHasBeenTakenAway() throws Exception {
+    void rejectsEarlierClientAfterItsCaIsRemoved() throws Exception {
         SslContext client = TestServer.client(peer("peer").channels());
         assertThat(server.call(client)).isPresent();
         assertThat(server.call(client)).isPresent();

@@ -102,7 +102,7 @@ class SpdySessionTest {
     }
 
     @Test
-    void whatIsNoSpdyEndsTheConnection() throws Exception {
+    void nonSpdyInputClosesTheConnection() throws Exception {
         open(1, 0, Map.of());
         SpdyStream stream = stream();
         client.getOutputStream().write("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(UTF_8));

@@ -129,7 +129,7 @@ class RecordedCustomResourcesTest {
     }
 
     @Test
-    void whatObjectsDependOnCannotChangeOnceADefinitionIsEstablished() {
+    void rejectsScopeChangeOfEstablishedCrd() {
         ObjectNode updated = answer(1);
         ((ObjectNode) updated.path("spec")).put("scope", "Cluster");
         Problems problems = new Problems();

@@ -40,7 +40,7 @@ class ConversionsTest {
     }
 
     @Test
-    void whatTheOldVersionCannotSayTravelsInAnnotations() {
+    void keepsV2AutoscalerFieldsInV1Annotations() {
         ObjectNode v2 = Recordings
                 .object("{'apiVersion':'autoscaling/v2','kind':'HorizontalPodAutoscaler','metadata':{'name':'h'},"
                         + "'spec':{'maxReplicas':3,'metrics':[{'type':'Resource','resource':{'name':'cpu','target':{'type':'Utilization',"

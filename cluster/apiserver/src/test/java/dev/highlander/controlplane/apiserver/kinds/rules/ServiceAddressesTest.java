@@ -49,7 +49,7 @@ class ServiceAddressesTest {
     }
 
     @Test
-    void whatAnotherHasIsRefused() {
+    void rejectsTakenClusterIpAndUnavailableNodePorts() {
         assign("{'type':'NodePort','clusterIP':'10.96.0.9','ports':[{'port':1,'nodePort':30077},{'port':2,'nodePort':80}]}",
                 Set.of("10.96.0.9"), Set.of(30_077));
         assertThat(problems.all()).extracting(problem -> problem.field())

@@ -85,7 +85,7 @@ class ResolutionTest {
     }
 
     @Test
-    void whatIsNotThereIsToldFromWhatHasNoSuchRecord() throws Exception {
+    void distinguishesUnknownNameFromMissingRecordType() throws Exception {
         assertThat(message("nobody.default.svc.cluster.local", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
         assertThat(message("example.com.default.svc.cluster.local", Type.A).getRcode()).isEqualTo(Rcode.NXDOMAIN);
         Message sixth = message("web.default.svc.cluster.local", Type.AAAA);

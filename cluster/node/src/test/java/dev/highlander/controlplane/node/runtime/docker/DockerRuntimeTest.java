@@ -199,7 +199,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void whoJoinsTheMainProcessEndsItsInput() throws Exception {
+    void closingAttachedInputClosesStdinOfMainProcess() throws Exception {
         Console once = new Console(true, true, false);
         runtime.start(shell(attempt(0), "cat; echo over", Limits.NONE, List.of(), once));
         try (Execution visit = runtime.attach(attempt(0), once)) {

@@ -143,7 +143,7 @@ class HostProgramsTest {
     }
 
     @Test
-    void whatRemainsOfAStoppedProcessGetsOneSignalAndItsTimeAlsoAfterARestartOfTheAgent() throws Exception {
+    void childOfStoppedProcessGetsOneSignalAndGraceAcrossAgentRestart() throws Exception {
         runtime.start(script(Mode.PROCESS, "sh -c 'trap \"echo TERM >>steps\" TERM; echo $$ >worker.pid;"
                 + " until [ -e go ]; do sleep 0.05; done; echo saved >>steps'; true").build());
         assertThat(isAlive("worker")).isTrue();

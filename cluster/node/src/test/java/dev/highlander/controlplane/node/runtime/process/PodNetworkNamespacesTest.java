@@ -88,7 +88,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void whoAsksForTheMachinesNetworkHasIt() throws Exception {
+    void hostNetworkPodSharesTheHostsNamespace() throws Exception {
         Attempt main = idle(pod(true), "main");
 
         assertThat(runtime.address(main.pod())).isEmpty();
@@ -115,7 +115,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void whatAKillLeftHalfMadeOrARebootTookIsMadeAgain() throws Exception {
+    void recreatesIncompleteOrMissingNetworkNamespace() throws Exception {
         PodUid halfMade = pod(true);
         sh("ip netns add " + NetworkNamespace.of(halfMade).name());
         PodUid rebooted = pod(false);

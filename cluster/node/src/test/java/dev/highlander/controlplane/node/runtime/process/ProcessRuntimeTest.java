@@ -191,7 +191,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whatAContainerLeavesBehindDiesWithItsMainProcess() throws Exception {
+    void killsLeftoverProcessesWhenMainProcessExits() throws Exception {
         runtime.start(sh("setsid sleep 995 & exit 3").build());
         assertThat(ended(first).exitCode()).isEqualTo(3);
         assertThat(command("sleep 995")).isZero();
@@ -353,7 +353,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whatTheMachineHasAtAMountPathIsNoObstacle(@TempDir Path host) throws Exception {
+    void mountsOverExistingHostPathsWithoutChangingThem(@TempDir Path host) throws Exception {
         Files.writeString(host.resolve("file"), "machine");
         Files.createDirectory(host.resolve("folder"));
         for (var entry : Map.of("closed", "---------", "unlisted", "--x--x--x", "fixed", "r-xr-xr-x").entrySet()) {
@@ -452,7 +452,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whoAttachesAtOnceHearsTheBeginning() throws Exception {
+    void immediateAttachReceivesTheFirstOutput() throws Exception {
         runtime.start(
                 sh("echo first; read -r answer; echo \"$answer\"").console(new Console(true, true, false)).build());
         try (Execution visit = runtime.attach(first, new Console(true, true, false))) {

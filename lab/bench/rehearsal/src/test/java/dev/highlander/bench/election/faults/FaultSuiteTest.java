@@ -52,7 +52,7 @@ class FaultSuiteTest {
     }
 
     @Test
-    void whatCanNotBeHadIsToldAsNotRun() throws Exception {
+    void reportsUnavailableStoreAsNotRun() throws Exception {
         FaultReport report = run(
                 new FaultOptions(List.of(Fault.KILL, Fault.CUT), 1, Duration.ofSeconds(1), true, 1), store(_ -> {
                     throw new NotAvailableException("no such server; install it");

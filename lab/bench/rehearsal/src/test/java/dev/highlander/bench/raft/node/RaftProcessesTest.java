@@ -45,7 +45,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void whatIsWrittenThroughOneIsReadThroughAnotherAlsoAfterTheLeaderWasKilled() throws Exception {
+    void writeIsReadableOnOtherNodesAfterLeaderIsKilled() throws Exception {
         group.startAll();
         RaftProcess leader = group.awaitLeader();
         RaftProcess follower = group.others(leader).getFirst();
@@ -125,7 +125,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void whatANodeKeepsIsRemovedWithTheGroup() throws Exception {
+    void closingGroupDeletesNodeData() throws Exception {
         Path data = group.dataOf("n0");
         group.start("n0");
         assertThat(Files.isDirectory(data)).isTrue();
