@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.testsupport.ProcessResult;
+import dev.highlander.testsupport.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,18 @@ class ScriptsTest {
         run("build/link-jdk link", 0);
 
         assertThat(Files.readSymbolicLink(link)).isEqualTo(jdk);
+    }
+
+    @Test
+    void theScriptsStartFromACheckoutWithAutocrlf() throws Exception {
+        Tools.require("git");
+        Files.copy(Path.of("../.gitattributes"), home.resolve(".gitattributes"));
+        run("git init --quiet && git add .gitattributes highlander build", 0);
+
+        run("git -c core.autocrlf=true checkout-index --all --prefix=windows/", 0);
+
+        assertThat(run("windows/highlander --java-home", 0)).isEqualToIgnoringNewLines(jdk.toString());
+        run("windows/build/link-jdk link", 0);
     }
 
     @ParameterizedTest
