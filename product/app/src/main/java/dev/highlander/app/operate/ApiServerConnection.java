@@ -59,8 +59,8 @@ final class ApiServerConnection implements ConsoleClient.Connection {
             throws IOException {
         try {
             LocalRoutes.Response response = routes.respond(order.isPresent(), "/" + path, query);
-            return ConsoleClient.Response.checked(response.status(), HttpHeaders.of(response.headers(), (_, _) -> true),
-                    response.body());
+            return ConsoleClient.Response.checked("the API server", response.status(),
+                    HttpHeaders.of(response.headers(), (_, _) -> true), response.body());
         } catch (KubernetesClientException e) {
             throw new ConsoleClient.RefusedException(500, "a request to the API server failed: "
                     + PortForwards.reason(e)

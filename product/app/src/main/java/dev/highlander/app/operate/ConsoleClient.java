@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.app.UserError;
@@ -32,6 +33,7 @@ final class ConsoleClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String NO_CONSOLE = " does not look like a console's response; if the console has another address, give it with --port or --url";
 
     private final Connector connector;
     private @Nullable Connection connection;
@@ -75,12 +77,16 @@ final class ConsoleClient implements AutoCloseable {
 
     /** A successful response. Whoever reads the body closes it. */
     record Response(HttpHeaders headers, InputStream body) {
-        /** Throws the error in the body, unless the status is 200. */
-        static Response checked(int status, HttpHeaders headers, InputStream body) throws IOException {
+        /**
+         * Throws the error in the body, unless the status is 200.
+         *
+         * @param source who has responded, for error messages
+         */
+        static Response checked(String source, int status, HttpHeaders headers, InputStream body) throws IOException {
             if (status == 200) {
                 return new Response(headers, body);
             }
-            String error = error(status, body);
+            String error = error(body).orElse("HTTP " + status + " from " + source + NO_CONSOLE);
             if (status == 401) {
                 throw new UserError(error + "; give it with --token-file FILE, or in HIGHLANDER_TOKEN");
             }
@@ -134,7 +140,7 @@ final class ConsoleClient implements AutoCloseable {
                 request.header("Authorization", "Bearer " + token);
             }
             HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
-            return Response.checked(response.statusCode(), response.headers(), response.body());
+            return Response.checked(name, response.statusCode(), response.headers(), response.body());
         }
 
         @Override
@@ -177,7 +183,9 @@ final class ConsoleClient implements AutoCloseable {
                     + "; start one with \"highlander up\", give its address with --port or --url, or its cluster with --kubeconfig or --context";
             case SSLException _ -> "TLS with the console at " + base + " failed: " + reason
                     + "; check http or https, --ca-file and --client-certificate";
-            default -> "the console at " + base + " does not respond: " + reason + "; check the URL, and http or https";
+            case JsonProcessingException _ -> "HTTP 200 from " + base + NO_CONSOLE;
+            default -> "the console at " + base + " does not respond: " + reason
+                    + "; check --port or --url, and http or https";
         };
     }
 
@@ -228,15 +236,15 @@ final class ConsoleClient implements AutoCloseable {
         }
     }
 
-    private static String error(int status, InputStream body) throws IOException {
+    /** The message in a console's error response. Empty if another program, such as a proxy, has responded. */
+    private static Optional<String> error(InputStream body) throws IOException {
         try (body) {
             String text = new String(body.readNBytes(10_000), StandardCharsets.UTF_8);
             try {
-                String error = JSON.readTree(text).path("error").asText();
-                return error.isEmpty() ? "HTTP " + status : error;
-            } catch (IOException e) {
-                return "HTTP " + status
-                        + ", which does not look like a console's response; check the URL";
+                JsonNode response = JSON.readTree(text);
+                return Optional.of(response.path("error").asText()).filter(error -> !error.isEmpty());
+            } catch (JsonProcessingException _) {
+                return Optional.empty();
             }
         }
     }

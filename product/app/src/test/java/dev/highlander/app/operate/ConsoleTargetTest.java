@@ -9,6 +9,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.internal.server.RunningUp;
 import java.io.Closeable;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -93,6 +94,30 @@ class ConsoleTargetTest {
     @CsvSource({"404,missing,false", "200,<html>,false", "401,login,false", "302,moved,false",
         "200,{\"guarded\":false},true"})
     void anotherWebServerIsNoConsole(int status, String body, boolean console) throws Exception {
+        HttpServer server = serve(status, body);
+        try {
+            assertThat(ConsoleTarget.mayBeConsole(resolve("--port " + server.getAddress().getPort()).base()))
+                    .isEqualTo(console);
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"501, <html>", "404, {}", "404, ''", "401, denied", "200, <html>"})
+    void anotherWebServersResponseIsReportedWithItsAddressAndTheOptions(int status, String body) throws Exception {
+        HttpServer server = serve(status, body);
+        int port = server.getAddress().getPort();
+        try (ConsoleClient client = new ConsoleClient(resolve("--port " + port))) {
+            assertThatThrownBy(() -> client.order("api/workloads/backup/run", "run", Map.of()))
+                    .hasMessageContaining("HTTP " + status + " from http://127.0.0.1:" + port + "/")
+                    .hasMessageContaining("--port or --url");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static HttpServer serve(int status, String body) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",
                 exchange -> {
                     exchange.sendResponseHeaders(status, 0);
@@ -100,11 +125,6 @@ class ConsoleTargetTest {
                     exchange.close();
                 });
         server.start();
-        try {
-            assertThat(ConsoleTarget.mayBeConsole(resolve("--port " + server.getAddress().getPort()).base()))
-                    .isEqualTo(console);
-        } finally {
-            server.stop(0);
-        }
+        return server;
     }
 }
