@@ -18,7 +18,7 @@
   <properties>
     <test.threads>2</test.threads>
     <!-- Not as test resources, which other modules get with the contract suite. -->
-    <test.jvm.arguments>-Dlogback.configurationFile=${project.basedir}/src/test/logback.xml -Djqwik.database=target/jqwik-database</test.jvm.arguments>
+    <test.jvm.arguments>-Dlogback.configurationFile=src/test/logback.xml -Djqwik.database=target/jqwik-database</test.jvm.arguments>
   </properties>
 
   <dependencies>

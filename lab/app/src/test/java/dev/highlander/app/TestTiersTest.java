@@ -84,6 +84,17 @@ class TestTiersTest {
         }
     }
 
+    /** Surefire splits these arguments at spaces, and the checkout's path may have one. */
+    @Test
+    void noModulePutsAnAbsolutePathIntoTheTestJvmsArguments() throws IOException {
+        for (String module : modules) {
+            String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+
+            assertThat(pom).as("the pom of %s", module)
+                    .doesNotContainPattern("<(test.jvm.arguments|argLine)>[^<]*\\$\\{[\\w.]*([dD]irectory|basedir)}");
+        }
+    }
+
     @Test
     void theSlowTiersStartWhenEveryModuleIsBuilt() throws Exception {
         List<String> edges = ModuleGraph.read().all();
