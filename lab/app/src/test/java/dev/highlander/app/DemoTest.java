@@ -1,7 +1,9 @@
 package dev.highlander.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.guard.internal.NativeGate;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -20,6 +22,7 @@ class DemoTest {
     @ValueSource(strings = {"singleton", "singleton --store redis", "singleton --store postgres", "guard", "raft",
         "shards", "control-plane", "control-plane --store postgres,redis"})
     void eachSystemRecoversAndLeavesNoProcess(String arguments) {
+        assumeTrue(NativeGate.isBuilt() || !arguments.equals("guard"), NativeGate.NOT_BUILT);
         List<ProcessHandle> before = ProcessHandle.current().children().toList();
 
         assertThat(demo(arguments)).as("%s", output).isZero();

@@ -2,18 +2,26 @@ package dev.highlander.app.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class GuardProgramTest {
+    @BeforeEach
+    void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
+    }
+
     @Test
     void agentsOfASeparateNodeDoNotDependOnTheNodeThatForwardsServices(@TempDir Path node) throws IOException {
         Path program = ProcessRuntime.programs(node).resolve("highlander-guard");

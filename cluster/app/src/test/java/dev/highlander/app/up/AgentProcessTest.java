@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.ProcessResult;
@@ -23,6 +24,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +46,11 @@ class AgentProcessTest {
         assumeTrue(Files.isWritable(Path.of("/run")), "needs root");
         this.folder = folder;
         this.postgres = PostgresServer.start();
+    }
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
     }
 
     @AfterEach

@@ -2,8 +2,10 @@ package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.app.Main;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.workloads.internal.guard.inject.InjectOptions;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DrillOnTwoNodesTest {
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
+    }
 
     @Test
     void aDeclaredAndAnInjectedWorkloadMoveToTheOtherNode() throws Exception {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.server.PostgresServer;
 import dev.highlander.workloads.cron.Run;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +48,11 @@ class FailedStartsTest {
 
     FailedStartsTest(@TempDir Path folder) {
         this.folder = folder;
+    }
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
     }
 
     @Test

@@ -2,11 +2,13 @@ package dev.highlander.app.up;
 
 import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.SingletonController;
 import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +42,11 @@ class GuardAcrossClustersTest {
 
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
+    }
 
     @Test
     void onRedis() throws Exception {

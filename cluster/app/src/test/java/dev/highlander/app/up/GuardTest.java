@@ -2,9 +2,11 @@ package dev.highlander.app.up;
 
 import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.testsupport.ChildProcesses;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -32,6 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GuardTest {
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
+    }
 
     @Test
     void aServiceFollowsTheHolderThroughASwitchoverAndAnUpdate() throws Exception {

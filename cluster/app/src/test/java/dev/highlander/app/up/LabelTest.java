@@ -3,8 +3,10 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.app.internal.admission.LocalWebhook;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
@@ -38,6 +40,7 @@ class LabelTest {
 
     @Test
     void eachOrdinalGainsAndLosesItsGuardByTheLabelAlone() throws Exception {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
         try (RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
             KubernetesClient kubectl = world.kubectl();
             HasMetadata stored = kubectl.resource(set("true")).serverSideApply();

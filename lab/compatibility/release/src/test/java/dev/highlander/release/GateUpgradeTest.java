@@ -2,6 +2,7 @@ package dev.highlander.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.guard.agent.AgentProbeFiles;
 import dev.highlander.guard.agent.PodLayout;
@@ -11,12 +12,14 @@ import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.guard.gate.GateTools;
 import dev.highlander.guard.gate.Grant;
+import dev.highlander.guard.internal.NativeGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +49,11 @@ class GateUpgradeTest {
         this.releasedGate = release.build().classes().getFirst().resolve(ReleaseCache.GATE);
         this.files = new GateFiles(grantVolume.resolve("grant"), statusVolume.resolve("status"));
         this.probeFiles = new AgentProbeFiles(grantVolume, statusVolume);
+    }
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
     }
 
     @Test

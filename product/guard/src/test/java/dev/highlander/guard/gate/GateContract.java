@@ -7,10 +7,12 @@ import static dev.highlander.guard.gate.GateRig.signal;
 import static dev.highlander.guard.gate.GateRig.words;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.guard.gate.GateStatus.Flag;
 import dev.highlander.guard.gate.GateStatus.Liveness;
 import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.ownership.time.SystemTime;
@@ -27,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +53,11 @@ abstract class GateContract {
 
     GateContract(Path folder) throws IOException {
         this.rig = new GateRig(folder);
+    }
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
     }
 
     @AfterEach
