@@ -135,7 +135,7 @@
     <!-- What javac does with warnings; to see all of them at once: -Djava.warnings=-Xdiags:compact -->
     <java.warnings>-Werror</java.warnings>
 
-    <!-- Extra arguments of the test JVM; modules add to it. -->
+    <!-- Extra arguments of the test JVM; modules add to it. Surefire splits them at spaces, so paths must be relative. -->
     <test.jvm.arguments/>
     <!-- A test JVM lives too briefly for C2 or G1 to pay. Each Kubernetes client encrypts its key in memory, in 10,000 rounds by default. -->
     <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.speed>
@@ -690,6 +690,19 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <id>start-test-total</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${maven.multiModuleProjectDirectory}/build/test-tiers/total</executable>
+              <arguments>
+                <argument>start</argument>
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 
@@ -918,18 +931,20 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- The tests with real servers, tools and deadlines. build/test-tiers runs them when everything is compiled. -->
-      <id>integration</id>
+      <!-- The last module prints the total of tests. With -Pintegration or -Plong it first runs that tier. -->
+      <id>test-tiers</id>
+      <activation>
+        <property>
+          <name>!build.quick</name>
+        </property>
+      </activation>
       <modules>
         <module>build/test-tiers</module>
       </modules>
     </profile>
     <profile>
-      <!-- The tests that take minutes, also from build/test-tiers, and more seeds in the simulations. -->
+      <!-- The tests that take minutes, from build/test-tiers, and more seeds in the simulations. -->
       <id>long</id>
-      <modules>
-        <module>build/test-tiers</module>
-      </modules>
       <properties>
         <test.long>true</test.long>
       </properties>

@@ -18,7 +18,7 @@
   <artifactId>highlander-test-tiers</artifactId>
   <packaging>pom</packaging>
   <name>Highlander :: build/test-tiers</name>
-  <description>Runs the integration and long tests of all modules, after all of them are built.</description>
+  <description>Runs the integration and long tests of all modules, after all of them are built, and prints the total of all tiers.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -91,6 +91,27 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>print-test-total</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/total</executable>
+              <arguments>
+                <argument>print</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
