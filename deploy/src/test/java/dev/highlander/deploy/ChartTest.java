@@ -79,7 +79,7 @@ class ChartTest {
     }
 
     @Test
-    void helmFindsNothingToMendInIt() throws Exception {
+    void passesStrictHelmLint() throws Exception {
         LintResult result = new Helm(HelmRelease.CHART).lint().strict().call();
         assertThat(result.isFailed()).as(String.join("\n", result.getMessages())).isFalse();
         assertThat(result.getMessages()).allMatch(message -> message.startsWith("[INFO]"));
@@ -162,7 +162,7 @@ class ChartTest {
             raft-on-disk   | StatefulSet | raft  | storageType=raft replicaCount=5 raft.persistence.enabled=true raft.tls.existingSecret=mine
             guarded        | Deployment  | lease | console.tls.existingSecret=mine console.tls.clientCA=true rbac.namespaces[0]=kube-public networkPolicy.egress[0].ports[0].port=443
             """)
-    void anApiServerAndAControllerTakeWhatHelmMakesOfValues(String name, String kind, String storage,
+    void apiServerAndControllerAcceptRenderedChart(String name, String kind, String storage,
             @Nullable String values)
             throws Exception {
         HelmRelease release = HelmRelease.install(cluster, name, "system-" + name, parsed(values));
@@ -273,7 +273,7 @@ class ChartTest {
     }
 
     @Test
-    void anUpgradeKeepsSecretsAndRestartsControllersOnlyForWhatTheyDoNotFollow() {
+    void upgradeKeepsSecretsAndRestartsOnlyForSettingsThatAreNotReloaded() {
         HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                 Map.of("redis.addr", "my-redis:6379"));
         PodTemplateSpec before = template(release);

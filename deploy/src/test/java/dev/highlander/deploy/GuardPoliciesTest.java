@@ -158,7 +158,7 @@ class GuardPoliciesTest {
     }
 
     @Test
-    void aGuardsLeaseIsWrittenOnlyByItsAgentAndByWhoeverMayWriteAllLeases() {
+    void onlyAgentAndWritersOfAllLeasesMayWriteGuardLease() {
         cluster.client().resourceList("""
                 apiVersion: rbac.authorization.k8s.io/v1
                 kind: Role

@@ -44,7 +44,7 @@ class KustomizeTest {
     @ValueSource(strings = {"kubernetes", "kustomize/redis", "kustomize/postgres", "kustomize/multi-tenant",
         "kustomize/two-cluster/west", "kustomize/two-cluster/east", "raft/self-signed", "raft/self-signed-disk",
         "raft/cert-manager", "raft/cert-manager-disk"})
-    void anApiServerTakesWhatKustomizeMakes(String variant) throws Exception {
+    void apiServerAcceptsKustomizeOutput(String variant) throws Exception {
         Path file = RECORDED.resolve(variant.replace('/', '-') + ".yaml");
         Optional<String> rendered = kustomize(variant);
         if ("write".equals(System.getProperty("highlander.deploy"))) {

@@ -94,7 +94,7 @@ class LeastPrivilegeTest {
     private Path folder;
 
     @Test
-    void itMayDoAllThatItDoesAndDoesAllThatItMay() throws Exception {
+    void controllerUsesExactlyItsGrantedRights() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "highlander-system",
                     Map.of("storageType", "lease", "rbac.aggregate", "false", "guard.label.enabled", "false")); // LabelChartTest has the webhook's rights

@@ -26,7 +26,7 @@ class PlainManifestTest {
                     + "| +# Workloads are reloaded at run time.*| +annotations:|\\s*");
 
     @Test
-    void thePlainManifestIsWhatTheChartMakes() throws Exception {
+    void plainManifestMatchesRenderedChart() throws Exception {
         try (TestCluster cluster = TestCluster.start()) {
             HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",

@@ -76,7 +76,7 @@ class ScriptsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"image", "dist", "lock"})
-    void macOsIsToldWhatWorksBeforeAnyBuild(String command) throws Exception {
+    void macOsGetsAlternativesBeforeAnyBuild(String command) throws Exception {
         program(home.resolve("bin/uname"), "echo Darwin");
 
         assertThat(run("./highlander " + command, 2)).hasLineCount(1).contains("needs Linux", "--runtime simulated");

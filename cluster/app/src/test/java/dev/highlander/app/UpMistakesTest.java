@@ -139,7 +139,7 @@ class UpMistakesTest {
     }
 
     @Test
-    void aMisspeltKeyIsToldWithFileLineFieldAndTheNearestKey() throws Exception {
+    void reportsMisspeltKeyWithLocationAndSuggestion() throws Exception {
         Path file = config("""
                 storageType: memory
                 workloads:
@@ -153,14 +153,14 @@ class UpMistakesTest {
     }
 
     @Test
-    void aValueOfTheWrongKindIsToldWithWhatWasExpected() throws Exception {
+    void reportsWrongValueTypeWithExpectedOne() throws Exception {
         Path file = config("storageType: memory\nport: many\n");
         assertThat(refusedInALine("--config", file.toString(), "--ephemeral")).contains(file + ":2:").contains("port")
                 .contains("`many`").contains("expected");
     }
 
     @Test
-    void brokenYamlIsToldWithItsLine() throws Exception {
+    void reportsBrokenYamlWithItsLine() throws Exception {
         Path file = config("storageType: memory\nworkloads: [\n");
         assertThat(refusedInALine("--config", file.toString(), "--ephemeral")).contains(file + ":3:");
     }

@@ -82,7 +82,7 @@ abstract class ClientContract {
     }
 
     @Test
-    void createOrUpdatesWhatIsThere() {
+    void createOrUpdateUpdatesExistingObject() {
         maps().resource(map("b", "1")).createOr(NonDeletingOperation::update);
         ConfigMap second = maps().resource(map("b", "2")).createOr(NonDeletingOperation::update);
         assertThat(second.getData()).containsEntry("value", "2");

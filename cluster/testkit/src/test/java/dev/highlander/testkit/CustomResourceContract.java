@@ -81,7 +81,7 @@ abstract class CustomResourceContract {
     }
 
     @Test
-    void createOrUpdatesWhatIsThere() {
+    void createOrUpdateUpdatesExistingObject() {
         toys().resource(Toy.of("b", 1)).createOr(NonDeletingOperation::update);
         assertThat(toys().resource(Toy.of("b", 2)).createOr(NonDeletingOperation::update).getSpec().size).isEqualTo(2);
         assertThat(toys().list().getItems()).hasSize(1);
@@ -154,7 +154,7 @@ abstract class CustomResourceContract {
     }
 
     @Test
-    void aWatchTellsEveryChangeInOrder() {
+    void watchReportsEveryChangeInOrder() {
         List<String> told = new CopyOnWriteArrayList<>();
         String version = toys().list().getMetadata().getResourceVersion();
         toys().resource(Toy.of("h", 1)).create();

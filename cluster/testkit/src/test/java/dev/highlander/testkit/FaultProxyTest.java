@@ -115,7 +115,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void aHalfOpenConnectionTellsNobody() throws Exception {
+    void halfOpenConnectionIsSilentOnBothSides() throws Exception {
         try (Socket socket = connect()) {
             send(socket, "a");
             assertThat(receive(socket, 1)).isEqualTo("a");
@@ -186,7 +186,7 @@ class FaultProxyTest {
     }
 
     @Test
-    void itListensWhereItIsTold() throws IOException {
+    void listensOnGivenAddress() throws IOException {
         int port = Ports.next();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try (FaultProxy second = new FaultProxy(address, (InetSocketAddress) server.getLocalSocketAddress());

@@ -50,7 +50,7 @@ class ManualTimeTest {
     }
 
     @Test
-    void timersOfAProcessThatStoodStillRunLate() {
+    void timersRunLateAfterPause() {
         time.after(Duration.ofMillis(10), () -> note("late"));
         time.standStill(Duration.ofSeconds(5));
         assertThat(ran).isEmpty();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class JavaRuntimeTest {
     @Test
-    void itListsExactlyTheSecurityProvidersOfItsModules() throws IOException {
+    void listsExactlyTheSecurityProvidersOfItsModules() throws IOException {
         List<String> expected = new ArrayList<>();
         for (Provider provider : Security.getProviders()) {
             if (JavaRuntime.MODULES.contains(provider.getClass().getModule().getName())) {

@@ -33,7 +33,7 @@ class SbomTest {
     }
 
     @Test
-    void itListsTheRuntimeAndTheSumsOfOurOwnJars() throws IOException {
+    void listsRuntimeAndChecksumsOfOwnJars() throws IOException {
         Sbom sbom = Sbom.of(mavenBom(), jars(), JDK);
 
         assertThat(sbom.thirdParties()).containsExactly(

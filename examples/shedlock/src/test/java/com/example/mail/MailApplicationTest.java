@@ -13,7 +13,7 @@ import redis.embedded.RedisServer;
 
 class MailApplicationTest {
     @Test
-    void ofTwoReplicasOneSends() throws IOException {
+    void onlyOneOfTwoReplicasSends() throws IOException {
         int port = freePort();
         RedisServer server = RedisServer.newRedisServer().bind("127.0.0.1").port(port).setting("requirepass sesame")
                 .setting("save \"\"").build();

@@ -19,7 +19,7 @@ class ShopApplicationTest {
     private static final Duration BOUND = Duration.ofMinutes(1);
 
     @Test
-    void itLeadsAndReportsOnItsOwnDataSource() throws Exception {
+    void leadsAndReportsOnItsOwnDataSource() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setPGStartupWait(BOUND).start();
                 ConfigurableApplicationContext shop = SpringApplication.run(ShopApplication.class,
                         "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres"),

@@ -67,7 +67,7 @@ class CommandsTest {
         "up surplus               | highlander up: unknown argument surplus;",
         "up --api-port many       | highlander up: Invalid value for option '--api-port'",
         "validate                 | highlander validate: Missing required parameter: 'FILE'"})
-    void aMistakeIsOneLineWithWhatWasProbablyMeant(String line, String said) {
+    void usageErrorIsOneLineWithSuggestion(String line, String said) {
         assertThat(run(line.split(" +"))).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString().lines()).singleElement().asString().startsWith(said).contains("--help");
         assertThat(out.toString()).isEmpty();

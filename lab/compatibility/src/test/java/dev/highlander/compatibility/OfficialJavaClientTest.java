@@ -124,7 +124,7 @@ class OfficialJavaClientTest {
     }
 
     @Test
-    void aWatchTellsWhatHappens() throws Exception {
+    void watchReportsAddAndDelete() throws Exception {
         String since = core.listNamespacedConfigMap(here).execute().getMetadata().getResourceVersion();
         try (Watch<V1ConfigMap> watch = Watch.createWatch(client,
                 core.listNamespacedConfigMap(here).labelSelector("app=map").resourceVersion(since).watch(true)

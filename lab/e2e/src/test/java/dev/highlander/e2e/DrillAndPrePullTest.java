@@ -17,7 +17,7 @@ class DrillAndPrePullTest {
     private static final String PRE_PULL = "highlander.plexobject.io/pre-pull";
 
     @Test
-    void itsImagesIdleOnEveryNodeAndADrillMovesIt(Cluster cluster, Release release) {
+    void prePullsImagesOnEveryNodeAndDrillMovesWorkload(Cluster cluster, Release release) {
         Witness witness = new Witness(cluster);
         String namespace = release.namespace();
         cluster.addVolumes(1);

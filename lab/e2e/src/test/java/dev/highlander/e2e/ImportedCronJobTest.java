@@ -47,7 +47,7 @@ class ImportedCronJobTest {
 
     @ParameterizedTest
     @MethodSource("shapes")
-    void itDoesWhatItsTwinDoes(Shape shape) throws IOException {
+    void importedJobBehavesLikeItsTwin(Shape shape) throws IOException {
         String twin = shape.name + "-twin";
         Path ofTwin = cluster.newDirectory("twin-");
         Path ofImported = cluster.newDirectory("imported-");

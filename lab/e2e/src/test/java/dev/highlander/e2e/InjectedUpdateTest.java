@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(EndToEnd.class)
 class InjectedUpdateTest {
     @Test
-    void itIsAdoptedWithoutOverlapAndOutlivesABrokenUpdate(Cluster cluster) {
+    void adoptsWithoutOverlapAndSurvivesBrokenUpdate(Cluster cluster) {
         Witness witness = new Witness(cluster);
         try (TestNamespace namespace = new TestNamespace(cluster, "injected-update")) {
             String rollout = "rollout status deployment/web -n " + namespace.name() + " --timeout=";

@@ -49,7 +49,7 @@ class LabelledChartTest {
     }
 
     @Test
-    void itFailsOverLikeItsInjectedTwinAndFollowsEachChangeOfItsValues() throws IOException {
+    void failsOverLikeInjectedTwinAndFollowsValueChanges() throws IOException {
         writeChart("StatefulSet", "serviceName: app");
         scheduleOnlyOn(Cluster.NODE);
         upgrade(LABELLED + "version: 1");

@@ -60,7 +60,7 @@ class MachineLossTest {
     }
 
     @Test
-    void ofThreeNodesAnyOneMayBeLost() {
+    void survivesLossOfAnyOneOfThreeNodes() {
         loseEachRole();
         String node = standbyNode();
         deploy(Collections.nCopies(7, node), true);
@@ -68,7 +68,7 @@ class MachineLossTest {
     }
 
     @Test
-    void ofTwoNodesTheApiServersMayNotAndControllersSpreadToAThird() {
+    void survivesLossOfNonApiServerNodeOfTwoAndSpreadsToThird() {
         cluster.kubectl("drain " + THIRD + " --delete-emptydir-data --timeout=3m");
         cluster.script("kill", List.of(THIRD));
         try {

@@ -22,7 +22,7 @@ class ReleasedInjectTest {
     /** Uses a 0.2.0 manifest with probes and a hook, changing only its image. */
     @Test
     @Tag(EndToEnd.CORE)
-    void itsHolderServesAndHandsOverToItsStandby(Cluster cluster) throws IOException {
+    void holderServesAndHandsOverToStandby(Cluster cluster) throws IOException {
         try (TestNamespace namespace = new TestNamespace(cluster, "released-inject")) {
             assertHandOver(namespace, Files.readString(MANIFEST).replace("PRODUCT_IMAGE", Release.IMAGE));
         }

@@ -39,7 +39,7 @@ class VolumeFailoverTest {
     }
 
     @Test
-    void itLeavesAFrozenKubelet() throws Exception {
+    void failsOverFromFrozenKubelet() throws Exception {
         try (Database database = Database.guarded(cluster, Database.Version.LISTING_DRIVER, "ReadWriteOnce")) {
             database.start();
 

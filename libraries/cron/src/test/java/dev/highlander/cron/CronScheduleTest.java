@@ -56,7 +56,7 @@ class CronScheduleTest {
     @ParameterizedTest
     @ValueSource(strings = {"a * * * *", "5-1 * * * *", "*/0 * * * *", "1,,2 * * * *", "-1 * * * *", "0 0 L * *",
         "0 0 * * 1#2", "5/ * * * *", "1- * * * *", "0 0 * 0 *", "/ / / / /", ", , , , ,"})
-    void refusesWhatIsNoSchedule(String text) {
+    void rejectsInvalidSchedule(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> CronSchedule.parse(text));
     }
 

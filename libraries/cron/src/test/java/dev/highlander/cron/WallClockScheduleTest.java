@@ -31,7 +31,7 @@ class WallClockScheduleTest {
     }
 
     @Test
-    void ofALongSpanOnlyTheEndIsListed() {
+    void listsOnlyEndOfLongSpan() {
         Instant now = Instant.parse("2027-01-01T00:00:00Z");
         assertThat(new WallClockSchedule("* * * * *", ZoneOffset.UTC).recent(Instant.EPOCH, now))
                 .hasSizeBetween(180, 600).endsWith(now);

@@ -33,7 +33,7 @@ class FencedWritesTest {
     }
 
     @Test
-    void writesShowForWhomTheyAre() {
+    void writesCarryShardAndHolderHeaders() {
         assertThat(sent("POST")).as("before it has joined").isEmpty();
         holding.renew().owns(List.of("a"));
         assertThat(sent("PATCH")).containsEntry(FencedWrites.SHARD, List.of("default/mine"))
@@ -42,7 +42,7 @@ class FencedWritesTest {
     }
 
     @Test
-    void nothingIsWrittenAfterTheLease() {
+    void blocksWritesAfterLeaseExpires() {
         holding.renew().owns(List.of("a"));
         holding.time.standStill(Holding.LEASE);
         assertThatThrownBy(() -> sent("DELETE")).hasMessageContaining("not sent: DELETE /api/v1/pods")

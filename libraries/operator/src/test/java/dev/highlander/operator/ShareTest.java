@@ -70,7 +70,7 @@ class ShareTest {
     }
 
     @Test
-    void aReplicaThatStoodStillBeginsNothing() {
+    void pausedReplicaStartsNoWorkUntilRenewed() {
         holding.renew().owns(List.of("a"));
         holding.time.standStill(Holding.LEASE);
         assertThat(holding.share.tryAcquire(object("a"))).isEmpty();

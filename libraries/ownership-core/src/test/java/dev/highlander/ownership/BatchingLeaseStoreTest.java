@@ -189,7 +189,7 @@ class BatchingLeaseStoreTest {
     }
 
     @Test
-    void moreThanMayWaitIsRefusedAtOnceAndAsAWhole() {
+    void rejectsWholeSubmissionOverQueueLimit() {
         store = new BatchingLeaseStore(slow, time, BatchLimits.defaults().withLanes(1).withWaiting(3));
         store.read(lease(0));
         store.read(lease(1));
@@ -205,7 +205,7 @@ class BatchingLeaseStoreTest {
     }
 
     @Test
-    void closingFailsWhatWaitsAndWhatIsUnderWayAndClosesTheStore() {
+    void closeFailsQueuedAndInFlightRequestsAndClosesStore() {
         store = new BatchingLeaseStore(slow, time, BatchLimits.defaults().withLanes(1));
         CompletionStage<Lease> underWay = store.read(lease(1));
         CompletionStage<Lease> waiting = store.read(lease(2));

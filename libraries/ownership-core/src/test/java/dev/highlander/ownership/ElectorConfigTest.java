@@ -29,7 +29,7 @@ class ElectorConfigTest {
     }
 
     @Test
-    void aRefusalNamesFieldValueAndWhatWasExpected() {
+    void invalidSettingNamesFieldValueAndRange() {
         refused("renewal: 8s, expected 10ms to 7375ms", builder -> builder.renewal(Duration.ofSeconds(8)));
         refused("drift: 1.0, expected 0 to 0.2", builder -> builder.drift(1));
         refused("drift: NaN, expected 0 to 0.2", builder -> builder.drift(Double.NaN));

@@ -63,7 +63,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHandOverWaitsForWhatIsInFlight() {
+    void handOverWaitsForPermitsInFlight() {
         Candidate ann = world.owner("ann");
         Candidate bob = world.candidate("bob");
         world.pass(ofSeconds(1));
@@ -88,7 +88,7 @@ class ElectorTest {
     }
 
     @Test
-    void thereIsNoTimeForLastWordsOnceTheReleaseIsOnItsWay() {
+    void noTimeRemainsOnceReleaseIsSent() {
         Candidate ann = world.owner("ann");
         ann.wire.delayRequests(ofSeconds(1));
         ann.elector.handOver();
@@ -114,7 +114,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHandOverWaitsForTheBoundOfWhatOverruns() {
+    void handOverWaitsUntilBoundOfOverrunningPermit() {
         Candidate ann = world.candidate("ann", config -> config.drain(ofSeconds(1)));
         world.pass(ofSeconds(1));
         Ownership.Permit overrun = ann.ownership().begin(ofSeconds(8));
@@ -237,7 +237,7 @@ class ElectorTest {
 
     /** The store's second grant would be above the fence, so the candidate that got the first must not give it back. */
     @Test
-    void nobodyActsWhileAnOwnerThatTheStoreForgotMayAct() {
+    void noSuccessorActsWhileForgottenOwnerStillMay() {
         Candidate ann = world.owner("ann");
         ann.wire.loseRequests();
         world.table.restore(new LeaseTable.Entry(LeaseName.of("test"), Epoch.NONE, null, true, null, Duration.ZERO),
@@ -292,7 +292,7 @@ class ElectorTest {
     }
 
     @Test
-    void aStoreThatForgotIsNoticedByWhatItSaidBeforeEvenWithoutAFence() {
+    void detectsEpochRegressionWithoutFence() {
         LeaseName lease = LeaseName.of("test");
         HolderId other = HolderId.of("other", "1");
         world.store.advance(lease, new Epoch(40));
@@ -397,7 +397,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHigherEpochHeardOfWhileTheStoreIsToBeMendedRaisesWhatIsAskedFor() {
+    void higherRefusedEpochRaisesRecoveryTarget() {
         Candidate ann = world.owner("ann");
         ann.ownership().refused(new Epoch(7));
         world.pass(ofSeconds(1));
@@ -429,7 +429,7 @@ class ElectorTest {
     }
 
     @Test
-    void aRefusedOwnerThatWasToldToStopStops() {
+    void refusedOwnerStopsOnRequest() {
         Candidate ann = world.owner("ann");
         Ownership.Permit permit = ann.ownership().begin(ofSeconds(8));
         ann.ownership().refused(new Epoch(7));

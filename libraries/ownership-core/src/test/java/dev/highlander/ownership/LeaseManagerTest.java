@@ -54,7 +54,7 @@ class LeaseManagerTest {
     }
 
     @Test
-    void aTaskRunsWhileThisProcessOwnsAndItsLeaseMayBeTakenAnewWhenItIsDone() throws Exception {
+    void taskRunsWhileOwnerAndFreesLeaseWhenDone() throws Exception {
         try (SystemTime real = new SystemTime("ownerships-time");
                 LeaseManager ann = LeaseManager.over(new InProcessLeaseStore(real), real).as("ann").open()) {
             CountDownLatch ran = new CountDownLatch(1);
@@ -174,7 +174,7 @@ class LeaseManagerTest {
     }
 
     @Test
-    void aPreferredHolderWhoseTaskIsDoneDoesNotPretendToBeThere() throws Exception {
+    void preferredHolderWithdrawsWhenItsTaskIsDone() throws Exception {
         try (SystemTime real = new SystemTime("ownerships-time");
                 InProcessLeaseStore shared = new InProcessLeaseStore(real);
                 LeaseManager ann = LeaseManager.over(new Wire(shared, real), real).as("ann")

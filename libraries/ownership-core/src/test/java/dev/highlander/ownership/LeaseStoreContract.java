@@ -61,7 +61,7 @@ public abstract class LeaseStoreContract {
     }
 
     @Test
-    void aHeldLeaseIsNotGrantedToAnotherAndTellsWhoHasItForHowLong() {
+    void heldLeaseIsRefusedWithHolderAndRemainingTime() {
         Epoch epoch = grant(ann);
 
         Lease held = heldAgainst(bob);
@@ -241,7 +241,7 @@ public abstract class LeaseStoreContract {
     }
 
     @Test
-    void ofManyWhoAskAtOnceExactlyOneIsGranted() throws Exception {
+    void exactlyOneConcurrentAcquireIsGranted() throws Exception {
         for (int round = 0; round < 10; round++) {
             LeaseName contended = LeaseName.of(lease + "/round-" + round);
             List<Callable<LeaseAnswer>> askers = new ArrayList<>();

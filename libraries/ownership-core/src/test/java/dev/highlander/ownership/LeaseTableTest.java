@@ -67,7 +67,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void askingForWhatNobodyEverHadLeavesNothingBehind() {
+    void requestsForUnknownLeaseCreateNoEntry() {
         LeaseTable table = new LeaseTable();
         HolderId ann = HolderId.of("ann", "1");
         table.apply(new LeaseRequest.Read(LEASE), 0);

@@ -18,7 +18,7 @@ class LocalFenceTest {
     private final LocalFence fence = new LocalFence();
 
     @Test
-    void aRaisedFenceRefusesWhatIsLower() {
+    void raisedFenceRefusesLowerEpochs() {
         assertThat(raise(ANN, 3).accepted()).isTrue();
 
         assertThat(fence.admit(LEASE, new Epoch(3))).isTrue();

@@ -25,7 +25,7 @@ class ThreadLimitTest {
     };
 
     @Test
-    void anOwnerThatCannotBeToldHandsOverAndIsACandidateAgainLater() {
+    void ownerHandsOverWhenListenerThreadCannotStartAndRejoinsLater() {
         exhausted.set(true);
         Electorate.Candidate ann = candidate("ann", threads);
         world.time.pass(Duration.ofSeconds(1));

@@ -60,7 +60,7 @@ class TrapsTest {
     }
 
     @Test
-    void aRetriedAcquireWhoseFirstTrySucceededUnheardIsOneGrant() {
+    void acquireRetriedAfterLostResponseIsOneGrant() {
         Candidate ann = world.candidate("ann");
         ann.wire.loseAnswers();
         world.pass(ofSeconds(4));
@@ -115,7 +115,7 @@ class TrapsTest {
     }
 
     @Test
-    void theListenerIsToldOnceWhoeverNoticesTheDeadlineFirst() {
+    void listenerGetsOneLossWhetherCheckOrTimerSeesDeadlineFirst() {
         for (boolean checkedFirst : List.of(true, false)) {
             Electorate fresh = new Electorate();
             Candidate ann = fresh.owner("ann");
@@ -133,7 +133,7 @@ class TrapsTest {
     }
 
     @Test
-    void theListenerIsToldOfALossThoughTheStoreIsSilentAndNobodyAsks() {
+    void listenerGetsLossWhileStoreIsSilent() {
         for (boolean stopped : List.of(true, false)) {
             Electorate fresh = new Electorate();
             Candidate ann = fresh.owner("ann");

@@ -149,7 +149,7 @@ class TryOrSkipTest {
     }
 
     @Test
-    void ofManyThatRaceForEachTimeExactlyOneRuns() throws Exception {
+    void exactlyOneRacerRunsEachTime() throws Exception {
         List<Instant> times = IntStream.range(0, 30).mapToObj(NOON::plusSeconds).toList();
         try (ExecutorService threads = Executors.newFixedThreadPool(6)) {
             for (Instant scheduled : times) {
@@ -201,7 +201,7 @@ class TryOrSkipTest {
     }
 
     @Test
-    void theLastRunTellsHowItEndedAndOnlyAnAbandonedOneIsRepeated() throws Exception {
+    void lastRunReportsOutcomeAndOnlyAbandonedRunIsRepeated() throws Exception {
         assertThat(bob.lastRun("job")).isEmpty();
         assertThatThrownBy(() -> ann.runAtLeastOnce("job", NOON, ownership -> {
             runs.add(bob.lastRun("job").orElseThrow());

@@ -33,7 +33,7 @@ class ConnectionStringTest {
     }
 
     @Test
-    void theEnvironmentGivesOnlyWhatTheTextLeavesOut() {
+    void environmentFillsInOnlyMissingSettings() {
         Map<String, String> environment = Map.of("HOME", home.toString(), "PGHOST", "other", "PGPORT", "6", "PGUSER",
                 "bob", "PGPASSWORD", "secret", "PGSSLMODE", "disable");
 

@@ -33,7 +33,7 @@ class ApiRequestsTest {
     }
 
     @Test
-    void returnsConflictsAndWhatIsMissingUnlessToldToFail() {
+    void returnsConflictAndNotFoundUnlessAskedToFail() {
         assertThat(api.create(MAPS, map("name", "b"))).isEqualTo(201);
 
         assertThat(api.create(MAPS, map("name", "b"))).isEqualTo(ApiRequests.CONFLICT);

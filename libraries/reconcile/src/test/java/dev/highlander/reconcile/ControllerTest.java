@@ -178,7 +178,7 @@ class ControllerTest {
     }
 
     @Test
-    void aTurnThatOutlastsThePatienceIsInterrupted() throws Exception {
+    void closeInterruptsReconcileAfterTimeout() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch interrupted = new CountDownLatch(1);
         Controller<String> controller = Controller.named("test").<String>reconciler(_ -> {

@@ -21,7 +21,7 @@ class EventCorrelatorTest {
     }
 
     @Test
-    void anEventThatOutlivedItsHourOrWasLostIsCreatedAnew() {
+    void recreatesExpiredOrLostEvent() {
         correlator.stored(occurrence("pulled"), "pod.1", 1, 0);
         assertThat(correlator.decide(occurrence("pulled"), EventCorrelator.TTL.toNanos() + 1))
                 .isInstanceOf(Decision.Create.class);

@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.Size;
 /** The queue against a naive model: which keys are due, and which wait for what time. */
 class WorkQueueStatePropertiesTest {
     @Property(seed = "1")
-    void noWishIsServedEarlyTwiceOrNever(@ForAll @Size(max = 200) List<@IntRange(max = 999) Integer> steps) {
+    void noKeyIsDeliveredEarlyTwiceOrNever(@ForAll @Size(max = 200) List<@IntRange(max = 999) Integer> steps) {
         WorkQueueState<Integer> line = new WorkQueueState<>(0);
         Set<Integer> wished = new HashSet<>();
         Map<Integer, Long> later = new HashMap<>();

@@ -58,7 +58,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void ofTwoDelaysTheEarlierOneWins() {
+    void earlierOfTwoDelaysWins() {
         queue.addAfter("a", Duration.ofSeconds(10));
         queue.addAfter("a", Duration.ofSeconds(1));
         queue.addAfter("a", Duration.ofSeconds(30));
@@ -104,13 +104,13 @@ class WorkQueueTest {
     }
 
     @Test
-    void givingBackWhatIsNotInHandIsRefused() {
+    void doneRejectsKeyThatIsNotBeingProcessed() {
         assertThatThrownBy(() -> queue.done("a")).isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("not being processed");
     }
 
     @Test
-    void closingWakesWhoeverWaitsAndGivesNothingMore() throws Exception {
+    void closeWakesWaitersAndDeliversNothingMore() throws Exception {
         List<Thread> takers = new ArrayList<>();
         AtomicInteger ended = new AtomicInteger();
         for (int i = 0; i < 3; i++) {

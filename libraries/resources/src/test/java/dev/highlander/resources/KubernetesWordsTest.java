@@ -44,7 +44,7 @@ class KubernetesWordsTest {
             """;
 
     @Test
-    void itIsReadAndWrittenBackAsItWas() throws IOException {
+    void templateSurvivesReadingAndWriting() throws IOException {
         JsonNode written = RecordWriter.write(template(PLACED).orElseThrow().template());
         JsonNode asked = new ObjectMapper(new com.fasterxml.jackson.dataformat.yaml.YAMLFactory()).readTree(PLACED);
         asked.properties().forEach(field -> assertThat(written.path(field.getKey())).as(field.getKey())
@@ -62,7 +62,7 @@ class KubernetesWordsTest {
             nodeLossPolicy: retry | entry.nodeLossPolicy: found `retry`, expected one of wait, replace
             tolerations: [{kee: a}] | entry.tolerations[0].kee: unknown field; did you mean `key`?
             """)
-    void aMistakeIsToldWithItsPlace(String field, String message) {
+    void reportsInvalidFieldWithItsPath(String field, String message) {
         assertThat(problems(WorkloadKind.PROCESS, field)).anyMatch(problem -> problem.endsWith(message));
     }
 

@@ -34,7 +34,7 @@ class BacklogTest {
     }
 
     @Test
-    void withoutARecordTheLastRunTellsWhetherTheScheduleHasChanged() throws InterruptedException {
+    void withoutRecordLastRunRevealsScheduleChange() throws InterruptedException {
         assertThat(due(cron("0 0 13 * * *"), 2, 26)).containsExactly(hour(25));
     }
 

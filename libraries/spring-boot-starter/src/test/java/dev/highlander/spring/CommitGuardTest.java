@@ -60,7 +60,7 @@ class CommitGuardTest {
     }
 
     @Test
-    void aRunThatStillBelievesInItsLeaseIsRolledBackByTheDatabase() {
+    void databaseRollsBackRunUnawareOfLostLease() {
         assertRolledBack(application("postgres", (store, ownership) -> {
             store.advance(ownership.lease(), ownership.epoch().next()).toCompletableFuture().join();
             assertThat(ownership.isHeld()).isTrue();

@@ -120,7 +120,7 @@ class HibernateCommitTest {
     }
 
     @Test
-    void theDatabaseRollsBackARunThatStillBelievesInItsLease() {
+    void databaseRollsBackRunUnawareOfLostLease() {
         application(Manager.JPA, "postgres").run(context -> {
             beforeStatement = sql -> {
                 if (sql.startsWith("update")) {

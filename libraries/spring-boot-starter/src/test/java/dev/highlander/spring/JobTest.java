@@ -41,7 +41,7 @@ class JobTest {
     }
 
     @Test
-    void ofSeveralSchedulesTheLatestTimeCounts() {
+    void latestTimeOfSeveralSchedulesCounts() {
         Job job = new Job("job", List.of(new Timetable.Periodic(3_600_000, false),
                 new Timetable.Cron(CronExpression.parse("0 20 * * * *"), ZoneId.of("UTC"))), false, LIMITS, STARTED);
 

@@ -106,7 +106,7 @@ class RedisSettingsTest {
 
     @Test
     @Tag("integration")
-    void ofAStaticListTheLeasesGoToThePrimaryWhereverItIsListed(@TempDir Path folder) {
+    void findsPrimaryAnywhereInStaticList(@TempDir Path folder) {
         // The replica's own primary never comes, so that it writes no dump file.
         try (RedisServer primary = RedisServer.start(folder);
                 RedisServer replica = RedisServer.start(folder, "--replicaof", "127.0.0.1",

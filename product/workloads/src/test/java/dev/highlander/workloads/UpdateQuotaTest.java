@@ -18,7 +18,7 @@ class UpdateQuotaTest extends LabelFixture {
 
     @ParameterizedTest
     @CsvSource({"PROCESS, suspend: false", "SERVICE, replicas: 1", "PERSISTENT, replicas: 1"})
-    void itWarnsOnlyIfTheOldPodFreesTooLittle(WorkloadKind kind, String fields) throws IOException {
+    void warnsOnlyIfOldPodFreesTooLittleQuota(WorkloadKind kind, String fields) throws IOException {
         start(kind, fields);
 
         assertThat(warnings(kind, "w", 3, fields)).isEmpty();
@@ -27,7 +27,7 @@ class UpdateQuotaTest extends LabelFixture {
     }
 
     @Test
-    void itWarnsIfTheOldPodStays() throws IOException {
+    void warnsOfQuotaIfOldPodStays() throws IOException {
         start(WorkloadKind.SERVICE, "replicas: 1");
 
         assertThat(warnings(WorkloadKind.SERVICE, "w", 2, "replicas: 2, updateStrategy: Recreate"))

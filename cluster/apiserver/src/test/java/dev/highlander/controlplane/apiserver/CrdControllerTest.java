@@ -32,7 +32,7 @@ class CrdControllerTest {
     }
 
     @Test
-    void itEndsWithItsStore() {
+    void stopsWhenItsStoreCloses() {
         try (CrdController keeper = start()) {
             assertThat(keeper.hasEnded()).isFalse();
 
@@ -52,7 +52,7 @@ class CrdControllerTest {
     }
 
     @Test
-    void itEndsWhenItIsClosed() {
+    void stopsWhenClosed() {
         try (store) {
             CrdController keeper = start();
 

@@ -69,7 +69,7 @@ class ClientStreamsTest {
     }
 
     @Test
-    void aCommandThatIsNotThereIsToldApartFromOneThatCannotBeRun() throws Exception {
+    void execDistinguishesMissingFromNonExecutableCommand() throws Exception {
         ByteArrayOutputStream error = new ByteArrayOutputStream();
         try (ExecWatch missing = pod("web").writingError(error).exec("no-such-program")) {
             assertThat(missing.exitCode().get(60, TimeUnit.SECONDS)).isEqualTo(127);
@@ -93,7 +93,7 @@ class ClientStreamsTest {
     }
 
     @Test
-    void filesGoInAndComeBackWhole() throws Exception {
+    void uploadsAndDownloadsLargeFile() throws Exception {
         byte[] content = new byte[3_000_000];
         new Random(7).nextBytes(content);
         Path file = Files.write(directory.resolve("content"), content);

@@ -145,7 +145,7 @@ class KubectlStreamsTest {
     }
 
     @Test
-    void runWithInputSpeaksToANewPodAndTellsHowItEnded() throws Exception {
+    void runForwardsStdinAndExitCode() throws Exception {
         String overrides = "{\"spec\":{\"nodeName\":\"" + NodeFixture.NODE + "\"}}";
         Kubectl.Result result = kubectl.run("to be read\n", "run", "once", "--image=none", "-i", "--rm", "--quiet",
                 "--restart=Never", "--overrides=" + overrides, "--command", "--", "sh", "-c",
@@ -162,7 +162,7 @@ class KubectlStreamsTest {
     }
 
     @Test
-    void attachShowsWhatIsWritten() throws Exception {
+    void attachStreamsContainerOutput() throws Exception {
         world.run("ticks",
                 new ContainerBuilder(NodeFixture.container("while sleep 0.1; do printf tick; done")).build());
         Process attach = kubectl.start("attach", "ticks");
@@ -236,7 +236,7 @@ class KubectlStreamsTest {
     }
 
     @Test
-    void theProxyLeadsToTheWholeApi() throws Exception {
+    void kubectlProxyServesTheApi() throws Exception {
         Process proxy = kubectl.start("proxy", "--port=0");
         try (BufferedReader words = new BufferedReader(new InputStreamReader(proxy.getInputStream(), UTF_8))) {
             String address = words.readLine().replaceAll(".*127", "127");

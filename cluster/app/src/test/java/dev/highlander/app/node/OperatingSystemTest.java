@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class OperatingSystemTest {
     @Test
-    void macOsIsToldInOneLineWhatWorksInstead() {
+    void macOsGetsOneLineWithAlternatives() {
         assertThatThrownBy(new OperatingSystem("Mac OS X")::requireProcessRuntime).isInstanceOf(UserError.class)
                 .hasMessageContainingAll("only on Linux", "Mac OS X", "--runtime simulated", "controller --kubeconfig")
                 .hasMessageNotContaining("\n");

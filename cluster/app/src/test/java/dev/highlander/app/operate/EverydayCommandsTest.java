@@ -189,7 +189,7 @@ class EverydayCommandsTest {
     }
 
     @Test
-    void aCronJobRunsWhenItIsTold() {
+    void runStartsCronJobManually() {
         CommandResult said = run("run", "report");
         assertThat(said.out).matches("cronjob default/report runs now, as job report-\\w+\n");
         await().until(() -> run("logs", "report").out.equals("reported\n"));
@@ -269,7 +269,7 @@ class EverydayCommandsTest {
     }
 
     @Test
-    void aMistakeIsOneLineThatSaysWhatToDo() {
+    void mistakesGetOneLineWithRemedy() {
         assertThat(run("suspend", "beet")).isEqualTo(
                 new CommandResult(2, "", "highlander: no workload is called beet; did you mean beat?\n"));
         assertThat(run("logs", "zzzzzzz").err).contains("there are beat, mute, report");

@@ -58,7 +58,7 @@ class CertificatesTest {
     }
 
     @Test
-    void theyStayAsLongAsTheyLast() throws Exception {
+    void keepsCertificatesUntilTheirLastMonth() throws Exception {
         X509Certificate shown = shown();
         String kubeconfig = kubeconfig();
 
@@ -69,7 +69,7 @@ class CertificatesTest {
     }
 
     @Test
-    void inTheirLastMonthTheyAreMadeAnewWithoutARestart() throws Exception {
+    void renewsCertificatesInLastMonthWithoutRestart() throws Exception {
         X509Certificate shown = shown();
         String kubeconfig = kubeconfig();
 

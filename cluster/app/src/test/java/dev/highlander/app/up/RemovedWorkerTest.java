@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class RemovedWorkerTest {
     @Test
-    void aRemovedWorkerIsListedUntilItHasStoppedAndWhatWaitsForItSaysSo(@TempDir Path folder) throws Exception {
+    void removedWorkerIsListedAndBlocksRunsUntilStopped(@TempDir Path folder) throws Exception {
         Path busy = folder.resolve("busy");
         try (RunningWorld world = RunningWorld.start(folder, """
                 workloads:

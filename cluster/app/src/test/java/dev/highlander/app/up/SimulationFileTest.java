@@ -20,7 +20,7 @@ class SimulationFileTest {
     }
 
     @Test
-    void aFileDescribesNodesAndWhatHappensToPods() {
+    void parsesNodesAndPodBehavior() {
         Simulation simulation = SimulationFile.parse("s.yaml", """
                 nodes:
                   - {name: small, count: 5, cpu: 4}

@@ -62,7 +62,7 @@ class WaitTest {
     }
 
     @Test
-    void itWaitsForANewCompletionAndForAnActiveRun() throws Exception {
+    void waitsForNewCompletionAndForActiveRun() throws Exception {
         Path log = folder.resolve("log");
         try (RunningWorld world = RunningWorld.start(folder, """
                 workloads:

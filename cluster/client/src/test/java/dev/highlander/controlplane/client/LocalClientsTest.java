@@ -166,7 +166,7 @@ class LocalClientsTest {
     }
 
     @Test
-    void closingTheClientEndsWhatIsUnderWay() throws Exception {
+    void closingClientAbortsRequestsInFlight() throws Exception {
         HttpClient http = client.getHttpClient();
         InputStream stream = http.sendAsync(request(client, "/stream"), InputStream.class).get(60, TimeUnit.SECONDS)
                 .body();
@@ -207,7 +207,7 @@ class LocalClientsTest {
     }
 
     @Test
-    void aRefusedWebSocketTellsWhy() {
+    void rejectedWebSocketReportsStatus() {
         assertThatThrownBy(() -> client.getHttpClient().newWebSocketBuilder().uri(URI.create("http://local/forbidden"))
                 .buildAsync(new WebSocket.Listener() {}).get(60, TimeUnit.SECONDS)).rootCause()
                 .hasMessageContaining("403");

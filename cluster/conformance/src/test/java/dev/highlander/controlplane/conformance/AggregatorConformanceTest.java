@@ -118,7 +118,7 @@ class AggregatorConformanceTest {
 
     @Test
     @DisplayName("Should be able to support the 1.17 Sample API Server using the current Aggregator")
-    void servesWhatAnotherServes() {
+    void proxiesToAggregatedApiServer() {
         register();
         eventuallyIgnoringExceptions(() -> assertThat(available()).isEqualTo("ServiceNotFound"));
         assertThat(api.refused("GET", FLUNDERS, null).path("code").asInt()).isEqualTo(503);

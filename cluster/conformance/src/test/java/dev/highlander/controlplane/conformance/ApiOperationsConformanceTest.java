@@ -104,7 +104,7 @@ class ApiOperationsConformanceTest {
     }
 
     @TestFactory
-    Stream<DynamicContainer> everythingCanBeDone() {
+    Stream<DynamicContainer> supportsEveryListedOperation() {
         return ROWS.stream().map(row -> DynamicContainer.dynamicContainer(row.group(),
                 Stream.of(DynamicTest.dynamicTest(row.name(), () -> operate(row)))));
     }

@@ -96,7 +96,7 @@ class ConversionWebhookConformanceTest {
     }
 
     @Test
-    void aFailedConversionIsToldAndNothingElseIsHurt() {
+    void failedConversionIsReportedAndStoredVersionStaysReadable() {
         api.create(V1, HOST.replace("NAME", "one"));
         hook.on("/convert", (_, response) -> response.putObject("result").put("status", "Failed")
                 .put("message", "not today"));

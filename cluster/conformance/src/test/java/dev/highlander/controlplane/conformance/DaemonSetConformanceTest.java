@@ -104,7 +104,7 @@ class DaemonSetConformanceTest {
 
     @Test
     @DisplayName("should rollback without unnecessary restarts")
-    void rollsBackWhatWasUpdatedOnly() {
+    void rollbackReplacesOnlyUpdatedPods() {
         here.create(set().build());
         everywhere();
         Map<String, String> before = uids();

@@ -161,7 +161,7 @@ class GarbageCollectorConformanceTest {
 
     @Test
     @DisplayName("should not be blocked by dependency circle")
-    void aCircleGoesAsAWhole() {
+    void deletesCycleOfOwners() {
         List<Pod> pods = List.of("pod1", "pod2", "pod3").stream().map(name -> here.create(new PodBuilder()
                 .withNewMetadata().withName(name).endMetadata().withSpec(TestNamespace.template("c", "i:1").getSpec())
                 .build())).toList();

@@ -36,7 +36,7 @@ class StatefulDataTest {
     private static final String SCRIPT = "echo life >> ${HIGHLANDER_MOUNT_DATA:-/data}/lives; sleep 1000";
 
     @Test
-    void aPodFindsWhatItsPredecessorWroteAndAllGoesWithTheSetThatSaysSo(@TempDir Path directory) throws Exception {
+    void dataSurvivesPodAndIsDeletedWithSetByRetentionPolicy(@TempDir Path directory) throws Exception {
         InstantSource clock = InstantSource.system();
         try (SystemTime time = new SystemTime("stateful-data-test");
                 TestCluster api = TestCluster.start();

@@ -93,7 +93,7 @@ class StatefulSetConformanceTest {
 
     @Test
     @DisplayName(BASIC + "Should recreate evicted statefulset")
-    void recreatesWhatWasEvicted() {
+    void recreatesEvictedPod() {
         here.create(set(1).build());
         ready(1);
         Pod before = requireNonNull(pod("web-0"));

@@ -77,7 +77,7 @@ class WatchersConformanceTest {
 
     @Test
     @DisplayName("should observe add, update, and delete watch notifications on configmaps")
-    void tellsWhatHappens() {
+    void watchReportsAddsModificationsAndDeletions() {
         WatchRecorder a = new WatchRecorder();
         WatchRecorder b = new WatchRecorder();
         try (Watch _ = watch(a, "A", null); Watch _ = watch(b, "B", null)) {

@@ -60,7 +60,7 @@ class ReplicatedPodsTest {
     }
 
     @Test
-    void aRolloutThatStandsStillIsReportedAtItsDeadline() {
+    void stalledRolloutIsReportedAtItsDeadline() {
         client.resource(deployment("web")).create();
         eventually(() -> assertThat(reason("Progressing")).isEqualTo("ReplicaSetUpdated"));
 

@@ -17,7 +17,7 @@ class ImageReportTest {
             () -> cached.orElseThrow(() -> new IOException("the engine is down")));
 
     @Test
-    void itHasTheFiftyLargestImages() {
+    void reportsTheFiftyLargestImages() {
         cached = images(60);
         assertThat(report.next(List.of())).hasSize(50).startsWith(new ContainerImage(List.of("image:60"), 60L))
                 .endsWith(new ContainerImage(List.of("image:11"), 11L));

@@ -40,7 +40,7 @@ class NodeLifeTest {
     }
 
     @Test
-    void aStaticPodRunsAsLongAsItsFileIsThereWhoeverDeletesItsMirror() throws Exception {
+    void staticPodFollowsItsFileAndSurvivesMirrorDeletion() throws Exception {
         Path folder = manifest("echo first; sleep 1000");
         NodeFixture world = NodeFixture.withProcesses(directory, options -> options.withManifests(folder));
         try {

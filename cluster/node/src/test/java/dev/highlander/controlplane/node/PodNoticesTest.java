@@ -22,7 +22,7 @@ class PodNoticesTest {
     }
 
     @Test
-    void aHostProgramIsToldOnlyOfLimitsThatAreIgnored() {
+    void hostProgramIsWarnedOnlyOfIgnoredLimits() {
         Pod pod = NodeFixture.pod("job", "true").editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true").endSpec()
                 .build();
         assertThat(PodNotices.ignoredLimits(pod, Set.of(Lack.LIMITS))).isEmpty();

@@ -42,7 +42,7 @@ class ProcessNodeTest {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
+    void closeAndAssertNoPodRemains() throws Exception {
         world.close();
         try (var pods = Files.list(directory.resolve("node/pods"))) {
             assertThat(pods).isEmpty();
@@ -92,7 +92,7 @@ class ProcessNodeTest {
     }
 
     @Test
-    void aRestartOfTheAgentAdoptsWhatRuns() throws Exception {
+    void restartedAgentAdoptsRunningContainers() throws Exception {
         world.create(NodeFixture.pod("web", "echo once; sleep 1000"));
         Pod before = world.awaitReady("web");
         world.leave();

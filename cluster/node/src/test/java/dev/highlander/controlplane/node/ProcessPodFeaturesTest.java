@@ -40,7 +40,7 @@ class ProcessPodFeaturesTest extends PodFeaturesContract {
     }
 
     @Test
-    void aSysctlIsNotSetOnTheMachineAndThePodIsTold() {
+    void ignoresSysctlAndEmitsEvent() {
         world.create(pod("safe", "true").editSpec().withNewSecurityContext()
                 .addNewSysctl("kernel.shm_rmid_forced", "1").endSecurityContext().endSpec());
 

@@ -65,7 +65,7 @@ class FiltersTest {
     }
 
     @Test
-    void aCordonedNodeTakesOnlyWhoToleratesTheCordon() {
+    void cordonedNodeAcceptsOnlyToleratingPods() {
         world.node("a", node -> node.editSpec().withUnschedulable(true).endSpec());
         world.pod("plain", _ -> {}).pod("daemon",
                 tolerate("node.kubernetes.io/unschedulable", "Exists", null, "NoSchedule"));

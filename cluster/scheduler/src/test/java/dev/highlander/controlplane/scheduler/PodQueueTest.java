@@ -19,7 +19,7 @@ class PodQueueTest {
     private final PodQueue queue = new PodQueue(time.nanos());
 
     @Test
-    void higherPriorityGoesFirstThenWhoeverWaitsLongest() {
+    void ordersByPriorityThenWaitingTime() {
         put(pod("low", 0), pod("first", 5), pod("second", 5), pod("top", 9));
 
         assertThat(drain()).containsExactly("top", "first", "second", "low");
@@ -53,7 +53,7 @@ class PodQueueTest {
     }
 
     @Test
-    void aNominationIsNoChangeOfWishes() {
+    void nominationDoesNotRequeuePod() {
         put(pod("a", 0));
         queue.stuck(take(), Set.of(ClusterEvent.ROOM), time.nanos());
         time.pass(Duration.ofSeconds(20));
@@ -115,7 +115,7 @@ class PodQueueTest {
     }
 
     @Test
-    void aChangeOfNothingThatMattersDoesNotFreeAStuckPodAndAChangeOfItsWishesDoes() {
+    void specChangeRequeuesStuckPodButStatusChangeDoesNot() {
         put(pod("a", 0));
         queue.stuck(take(), Set.of(ClusterEvent.ROOM), time.nanos());
         time.pass(Duration.ofSeconds(5));

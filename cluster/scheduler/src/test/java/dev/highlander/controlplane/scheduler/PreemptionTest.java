@@ -42,7 +42,7 @@ class PreemptionTest {
     }
 
     @Test
-    void amongEqualsWhoHasRunForTheShortestTimeGoes() {
+    void preemptsYoungestPodAmongEquals() {
         world.node("a").standing("old", "a", cpu("2").andThen(started("2026-01-01T00:00:00Z")))
                 .standing("young", "a", cpu("2").andThen(started("2026-01-02T00:00:00Z")));
 
@@ -95,7 +95,7 @@ class PreemptionTest {
     }
 
     @Test
-    void aMoreImportantPodTakesTheRoomAndWhoWaitedForItLooksAnew() {
+    void higherPriorityPodDisplacesNominatedPod() {
         world.node("a").standing("low", "a", cpu("4"));
         tried("vip", cpu("4").andThen(priority(10)));
 
@@ -110,7 +110,7 @@ class PreemptionTest {
     }
 
     @Test
-    void anEvictionThatFailsLetsTheVictimStayAndThePodLookAnew() {
+    void failedEvictionKeepsVictimAndRetriesPod() {
         world.node("a").standing("low", "a", cpu("4"));
         world.pod("vip", cpu("4").andThen(priority(10)));
         Verdict verdict = world.verdicts().getFirst();

@@ -127,7 +127,7 @@ class SchedulerClusterTest {
     }
 
     @Test
-    void aLesserPodIsToldToGoWithItsReasonAndTheImportantOneGetsItsRoom() {
+    void preemptsLowerPriorityPodWithReasonAndBindsPreemptor() {
         node("node-a");
         client.scheduling().v1().priorityClasses().resource(new PriorityClassBuilder().withNewMetadata().withName("vip")
                 .endMetadata().withValue(1000).build()).create();
@@ -160,7 +160,7 @@ class SchedulerClusterTest {
     }
 
     @Test
-    void aClaimThatWaitsIsToldItsNodeAndThePodIsBoundWhenItIs() {
+    void annotatesWaitingClaimWithNodeAndBindsPodAfterClaim() {
         node("node-a");
         client.storage().v1().storageClasses().resource(new StorageClassBuilder().withNewMetadata().withName("made")
                 .endMetadata().withProvisioner("test.io/p").withVolumeBindingMode("WaitForFirstConsumer").build())

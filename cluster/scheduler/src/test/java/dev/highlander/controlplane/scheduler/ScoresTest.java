@@ -101,7 +101,7 @@ class ScoresTest {
     }
 
     @Test
-    void siblingsAreSpreadOverNodesAndZonesWithoutBeingTold() {
+    void spreadsSiblingsOverNodesAndZonesByDefault() {
         world.node("a", zone("z1")).node("b", zone("z1")).node("c", zone("z2")).standing("busy", "c", cpu("1"))
                 .standing("s0", "a", owned("ReplicaSet"));
         for (int i = 1; i < 3; i++) {

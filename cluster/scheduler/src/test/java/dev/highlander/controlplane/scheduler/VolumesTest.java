@@ -129,7 +129,7 @@ class VolumesTest {
     }
 
     @Test
-    void whenAVolumeCannotBeMadeThePodLooksAnew() {
+    void reschedulesPodWhenProvisioningFails() {
         world.seen(storageClass("made", "x.io/p", "WaitForFirstConsumer")).seen(claim("data", "made").build());
         world.pod("p", uses("data"));
         String node = ((ScheduleResult.Node) world.verdicts().getFirst().choice()).node();

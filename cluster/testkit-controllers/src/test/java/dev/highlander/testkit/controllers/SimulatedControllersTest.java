@@ -68,7 +68,7 @@ class SimulatedControllersTest {
     }
 
     @Test
-    void itStartsWhileTheTestsClockStandsStill() {
+    void startsWithPausedManualClock() {
         try (TestCluster cluster = TestCluster.withControllers(1,
                 TestCluster.Options.defaults().in(new ManualTime()))) {
             assertThat(cluster.client().nodes().list().getItems()).hasSize(1);

@@ -335,7 +335,7 @@ class FencingTest {
     }
 
     @Test
-    void aFenceThatHoldsNoNumberLetsNobodyPassAndCanBeMended() {
+    void nonNumericFenceDeniesWritesUntilRepaired() {
         // It may have been there before the policies were.
         ObjectNode fence = fence("broken", "x");
         JsonNode map = post("/api/v1/namespaces/default/configmaps", fence);

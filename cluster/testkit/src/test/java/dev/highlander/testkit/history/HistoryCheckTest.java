@@ -215,7 +215,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void anOperationIsWhole() {
+    void rejectsInconsistentOperations() {
         assertThatThrownBy(() -> new HistoryBuilder().read("k", Entry.ABSENT, 5, 4))
                 .hasMessageContaining("completed before it was invoked");
         assertThatThrownBy(

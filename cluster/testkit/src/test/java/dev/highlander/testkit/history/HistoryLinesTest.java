@@ -28,7 +28,7 @@ class HistoryLinesTest {
         "{\"is\":\"lead\",\"node\":\"a\"} | life: expected a whole number",
         "{\"is\":\"operation\",\"action\":\"jump\"} | action: 'jump', expected read, write or writeIf",
         "{\"is\":\"operation\",\"action\":\"read\",\"outcome\":\"x\"} | outcome: 'x', expected done"})
-    void aMistakeIsToldWithItsLine(String line, String told) {
+    void reportsInvalidLineWithItsNumber(String line, String told) {
         String good = "{\"is\":\"lead\",\"node\":\"a\",\"life\":1,\"term\":2,\"seen\":3}";
         assertThatThrownBy(() -> HistoryLines.parse(List.of(good, line))).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2 of the history").hasMessageContaining(told);

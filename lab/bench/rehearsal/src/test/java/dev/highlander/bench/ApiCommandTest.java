@@ -35,7 +35,7 @@ class ApiCommandTest {
         "--server https://a | --kubeconfig FILE", "--kubeconfig pom.xml | --server URL",
         "--server https://a --kubeconfig nowhere | nowhere: there is no such file", "--namespace A_B | --namespace A_B",
         "--kubernetes nowhere | nowhere: there is no such file", "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);
     }

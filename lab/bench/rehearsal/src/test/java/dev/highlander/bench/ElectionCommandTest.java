@@ -44,7 +44,7 @@ class ElectionCommandTest {
         "--kubeconfig /nowhere/kubeconfig | expected a file that can be read",
         "--store memory --database-url postgres://me:secret@a/b | --database-url: postgres is not among --store memory",
         "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwoAndWithoutPasswords(String arguments, String told) {
+    void invalidArgumentExitsWithTwoAndPrintsNoPassword(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told).doesNotContain("secret");
     }

@@ -38,7 +38,7 @@ class FaultsCommandTest {
         "--kubeconfig /nowhere/kubeconfig | expected a file that can be read",
         "--store redis --database-url postgres://me:secret@a/b | --database-url: postgres is not among --store redis",
         "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwoAndWithoutPasswords(String arguments, String told) {
+    void invalidArgumentExitsWithTwoAndPrintsNoPassword(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString().lines()).singleElement().asString().contains(told).doesNotContain("secret");
     }

@@ -38,7 +38,7 @@ class JmhCommandTest {
     }
 
     @Test
-    void theListTellsEveryBenchmarkByItsShortName() {
+    void listsEveryBenchmarkByShortName() {
         assertThat(run("--list")).isZero();
         assertThat(out.toString().lines()).hasSizeGreaterThanOrEqualTo(16).contains("OwnershipBenchmark.renewal",
                 "StoreBenchmark.get", "RequestBenchmark.apply", "ControllerBenchmark.informed");
@@ -57,7 +57,7 @@ class JmhCommandTest {
         "--forks -1 | expected 0 to 100", "--forks x | --forks", "--iterations 0 | expected 1 to 100",
         "--warm-up 1000 | expected 0 to 100", "--time 0s | expected 1ms to 600s", "--time soon | expected 1ms to 600s",
         "--prof magic | expected some of gc, stack", "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString().lines().findFirst()).hasValueSatisfying(line -> assertThat(line).contains(told));
         assertThat(out.toString()).isEmpty();

@@ -38,7 +38,7 @@ class RaftCommandTest {
         "--clients 1,0 | --clients 0: expected 1 to", "--value-bytes 65537 | --value-bytes 65537: expected 1 to 65536",
         "--seed x | --seed", "--peers /nowhere | --peers /nowhere: expected a directory",
         "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);
     }

@@ -40,7 +40,7 @@ class RaftFaultsCommandTest {
         "--isolation glass | --isolation glass: expected namespaces, proxy or auto",
         "--out nowhere/x.json | directory that exists",
         "--check /nowhere/x.jsonl | --check /nowhere/x.jsonl: expected a history that can be read"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString().lines()).singleElement().asString().contains(told);
     }

@@ -25,7 +25,7 @@ class ShardsCommandTest {
 
     @Test
     @Timeout(180)
-    void everythingIsMeasuredAndReported(@TempDir Path folder) throws Exception {
+    void measuresAndReportsEveryFigure(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");
         assertThat(run("--workers", "5", "--keys", "100", "--out", file.toString())).as(err.toString()).isZero();
         JsonNode result = new JsonMapper().readTree(file.toFile());

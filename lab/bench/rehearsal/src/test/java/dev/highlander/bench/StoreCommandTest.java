@@ -30,7 +30,7 @@ class StoreCommandTest {
         "--peers /nowhere | --peers /nowhere: expected a directory",
         "--kubeconfig x | this benchmark does not use a cluster",
         "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);
     }

@@ -29,7 +29,7 @@ class ReportTest {
                             new Figures(30_000, 10_000, 1.5, 3, 6, 20, 0))));
 
     @Test
-    void theTableShowsBothTheirRatioAndWhatIsReached() {
+    void tableShowsBothServersRatioAndTargets() {
         List<String> lines = ReportTable.of(REPORT).lines().toList();
         assertThat(lines).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(140));
         assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("create, 1 client ").contains("ours", "50.3"));

@@ -22,7 +22,7 @@ class BarePathTest {
     @ValueSource(strings = {"/", "/api/v1/pods", "/api/v1/namespacesx", "/api/v1/namespaces/",
         "/api/v1/namespaces//pods",
         "/api/v1/namespaces/a/pods/b/status"})
-    void anythingElseIsUnknown(String path) {
+    void otherPathsAreUnknown(String path) {
         assertThat(BarePath.of(path)).isEqualTo(new BarePath.Unknown());
     }
 }

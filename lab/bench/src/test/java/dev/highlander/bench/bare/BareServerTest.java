@@ -100,7 +100,7 @@ class BareServerTest {
     }
 
     @Test
-    void aListLargerThanItsBufferIsWhole() throws IOException {
+    void listLargerThanBufferIsComplete() throws IOException {
         String large = "x".repeat(100_000);
         for (int i = 0; i < 7; i++) {
             assertThat(ask("POST", MAPS, map("m" + i, large)).status()).isEqualTo(201);

@@ -78,7 +78,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void anUnexpectedAnswerIsToldWithWhatWasAskedAndWhatCameBack() throws Exception {
+    void unexpectedResponseIsReportedWithRequestAndBody() throws Exception {
         try (ClosedLoop loop = ClosedLoop.connect(endpoint, Collections.nCopies(2, new Ask("/nowhere", 200)), time)) {
             assertThatThrownBy(() -> loop.run(Duration.ofMinutes(1), 50)).isInstanceOf(LoadException.class)
                     .hasMessageContaining("GET /nowhere: expected 200, found 404").hasMessageContaining("no such path");

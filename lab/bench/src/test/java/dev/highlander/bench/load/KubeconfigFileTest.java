@@ -36,7 +36,7 @@ class KubeconfigFileTest {
     }
 
     @Test
-    void theCurrentContextSaysWhereAndWho() throws IOException {
+    void readsEndpointAndTokenOfCurrentContext() throws IOException {
         Endpoint endpoint = read(GOOD);
         assertThat(endpoint.host()).isEqualTo("::1");
         assertThat(endpoint.port()).isEqualTo(7443);

@@ -29,7 +29,7 @@ class WitnessTest {
     }
 
     @Test
-    void aChangeIsAnsweredByWhoeverSawItOrALaterOne() {
+    void effectAnswersItsChangeAndEarlierOnes() {
         witness.changed(new Witness.Change("x", 1, 100));
         witness.changed(new Witness.Change("x", 2, 150));
         witness.changed(new Witness.Change("y", 3, 200));

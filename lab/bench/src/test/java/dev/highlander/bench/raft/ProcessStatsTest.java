@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ProcessStatsTest {
     @Test
-    void processorTimeIsThatOfUserAndSystemWhateverTheCommandIsCalled() {
+    void parsesUserAndSystemCpuTimeDespiteOddCommandName() {
         assertThat(ProcessStats.processorTime("42 (a) b) S 1 42 42 0 -1 4194304 1 2 3 4 150 50 7 8 20 0 9 0"))
                 .isEqualTo(Duration.ofSeconds(2));
     }

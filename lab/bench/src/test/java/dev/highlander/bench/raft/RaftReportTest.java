@@ -39,7 +39,7 @@ class RaftReportTest {
     }
 
     @Test
-    void aimsAreComparedWithWhatWasFound() {
+    void comparesMeasurementsWithTargets() {
         assertThat(failOver(false, 200, 250, 599).aims()).extracting(Aim::reached).containsExactly(true, true);
         assertThat(failOver(false, 200, 301, 601).aims()).extracting(Aim::reached).containsExactly(false, false);
         assertThat(failOver(false).aims()).isEmpty();
@@ -52,7 +52,7 @@ class RaftReportTest {
     }
 
     @Test
-    void theTableTellsFiguresAimsAndWhatIsMissing() {
+    void tableShowsFiguresTargetsAndMissingRuns() {
         String table = RaftTable.of(report(List.of(new RaftReport.Missing("writes, disk, etcd", "no etcd", false))));
         assertThat(table).contains("some processor", "p50 < 300 ms reached,  p99 < 600 ms MISSED",
                 "p50 < 300 ms MISSED,  p99 < 600 ms reached", "p99 < 100 ms reached", "cpu < 2 % reached",

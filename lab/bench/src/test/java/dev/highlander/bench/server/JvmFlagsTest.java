@@ -11,7 +11,7 @@ class JvmFlagsTest {
             "-agentlib:jdwp=transport=dt_socket", "-XX:StartFlightRecording", "-Dhighlander.home=h");
 
     @Test
-    void aServerGetsWhatConcernsItsWork() {
+    void serverInheritsOnlyRelevantFlags() {
         assertThat(JvmFlags.inherited(ALL, false)).containsExactly("-XX:+UseSerialGC", "-Xmx320m",
                 "-Dhighlander.home=h");
         assertThat(JvmFlags.inherited(ALL, true)).contains("-XX:AOTCache=h.aot").hasSize(4);

@@ -25,7 +25,7 @@ class ServerUnderTestTest {
     }
 
     @Test
-    void aServerThatCannotStartIsToldWithItsLastWords() {
+    void failedStartIsReportedWithServersOutput() {
         try (SystemTime time = new SystemTime("test-timer")) {
             assertThatThrownBy(() -> new ServerUnderTest.Bare(List.of("-XX:NoSuchFlag")).start(time))
                     .isInstanceOf(LoadException.class).hasMessageContaining("\"bare\" did not start")

@@ -59,7 +59,7 @@ class AlgorithmTest {
     }
 
     @Test
-    void anAnchorRemembersWhoWent() {
+    void anchorRestoresPlacementWhenWorkersReturn() {
         Placement all = Algorithm.ANCHOR.place(WORKERS);
         Placement back = all.without(3).flatMap(less -> less.without(11)).orElseThrow().grown().grown();
         for (long key : KEYS) {
@@ -68,7 +68,7 @@ class AlgorithmTest {
     }
 
     @Test
-    void ofJumpHashOnlyTheLastCanGo() {
+    void jumpHashCanRemoveOnlyTheLastWorker() {
         assertThat(Algorithm.JUMP.place(WORKERS).without(3)).isEmpty();
         assertThat(Algorithm.JUMP.place(WORKERS).without(WORKERS - 1)).contains(new JumpHash(WORKERS - 1));
     }

@@ -89,7 +89,7 @@ class InjectUpgradeTest {
 
     @ParameterizedTest
     @Releases(from = Release.V0_3_0)
-    void uninjectRestoresWhatAReleaseHasInjected(Release release) throws Exception {
+    void uninjectRestoresManifestInjectedByRelease(Release release) throws Exception {
         String original = release.isAtLeast(Release.V0_4_0) ? WITH_PASSIVE_PROXY : ORIGINAL;
         String injected = inject(release.build(), directory, original);
         assertAnnotationsWereRead(injected);

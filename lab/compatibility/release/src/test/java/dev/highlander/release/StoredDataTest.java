@@ -80,14 +80,14 @@ class StoredDataTest {
     }
 
     @Test
-    void theJournalAndItsSnapshotOpenWhole() throws Exception {
+    void readsJournalAndSnapshotCompletely() throws Exception {
         try (Store store = stores.journal()) {
             assertObjects(store, "journal");
         }
     }
 
     @Test
-    void thePostgresObjectStoreOpensWhole() throws Exception {
+    void readsPostgresObjectStoreCompletely() throws Exception {
         try (Store store = stores.postgresObjects()) {
             assertObjects(store, "postgres-objects");
         }
@@ -115,7 +115,7 @@ class StoredDataTest {
     }
 
     @Test
-    void theRaftSnapshotAndTheLogAfterItOpenWhole() throws Exception {
+    void readsRaftSnapshotAndLogCompletely() throws Exception {
         try (RaftNode node = stores.raft()) {
             RaftReplica replica = StoredData.leader(node);
             assertThat(describe(replica)).isEqualTo(expected("raft"))

@@ -87,7 +87,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void aSiteBecomesItsObjectsFollowsItsChangesAndTellsItsStatus() {
+    void reconcilesSiteIntoObjectsAndStatus() {
         make("one", "hello");
         eventuallyIgnoringExceptions(() -> assertThat(front("one").getSpec().getClusterIP()).isNotEmpty());
         assertThat(page("one").getMetadata().getOwnerReferences()).singleElement()
@@ -135,7 +135,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void aRestartedOperatorMakesUpForWhatItMissedAndTouchesNothingElse() {
+    void restartedOperatorRepairsOnlyMissedChanges() {
         make("same", "text");
         make("changed", "before");
         make("robbed", "text");

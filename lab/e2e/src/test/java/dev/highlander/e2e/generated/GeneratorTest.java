@@ -63,7 +63,7 @@ class GeneratorTest {
     }
 
     @Test
-    void anUndoChangesTheObjectAndNotWhatTheToolAppliesNext() {
+    void undoChangesObjectButNotToolsNextRevision() {
         History history = new History(new Revision(1, false));
         List.of(Operation.ADD_GUARD, Operation.UPGRADE, Operation.ROLLOUT_UNDO, Operation.REAPPLY,
                 Operation.ROLLOUT_RESTART, Operation.ROLLOUT_UNDO, Operation.HELM_ROLLBACK, Operation.REPLACE)

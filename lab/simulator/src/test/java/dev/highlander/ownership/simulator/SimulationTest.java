@@ -27,7 +27,7 @@ class SimulationTest {
     }
 
     @Test
-    void aFailingSeedTellsItsHistoryAndTheCommandThatReplaysIt() {
+    void failingSeedReportsHistoryAndReplayCommand() {
         SimulationOptions broken = SimulationOptions.standard().withCandidates(Mutant.NO_DEADLINE);
         try (SystemTime time = new SystemTime("campaign-clock")) {
             CampaignResult result = new Campaign(1, 20, 2, broken).run(time, Campaign.Progress.silent());

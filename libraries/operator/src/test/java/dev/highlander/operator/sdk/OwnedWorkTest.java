@@ -122,7 +122,7 @@ class OwnedWorkTest {
     }
 
     @Test
-    void aReplicaThatStoodStillLooksAgainInsteadOfActing() throws Exception {
+    void pausedReplicaReschedulesInsteadOfReconciling() throws Exception {
         holding.renew().owns(List.of("a"));
         holding.time.standStill(Holding.LEASE);
         ConfigMap object = object("a");

@@ -61,7 +61,7 @@ abstract class FenceContract {
     }
 
     @Test
-    void theOldOwnersEffectIsRefusedOnceItsSuccessorHasBeenTold() throws Exception {
+    void refusesOldOwnersEffectOnceSuccessorOwns() throws Exception {
         try (Owners owners = new Owners()) {
             Ownership ann = owners.next("ann", fence());
             effect(ann);
@@ -74,7 +74,7 @@ abstract class FenceContract {
     }
 
     @Test
-    void anOwnerThatTheTargetRefusesIsTold() throws Exception {
+    void refusedOwnerLosesAsSuperseded() throws Exception {
         try (Owners owners = new Owners()) {
             Loss loss = owners.refused("ann", fence(), new Epoch(9), ann -> assertStale(() -> effect(ann),
                     "epoch 1 refused, epoch 9 has been seen"));
@@ -94,7 +94,7 @@ abstract class FenceContract {
     }
 
     @Test
-    void ofManyWhoRaiseAtOnceTheHighestStays() throws Exception {
+    void concurrentRaisesKeepHighestEpoch() throws Exception {
         Fence fence = fence();
         List<CompletableFuture<Fence.Answer>> answers = new ArrayList<>(IntStream.rangeClosed(1, 12)
                 .mapToObj(i -> fence.raise(LEASE, holder("node-" + i), new Epoch(i)).toCompletableFuture()).toList());

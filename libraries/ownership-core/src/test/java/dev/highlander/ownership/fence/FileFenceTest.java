@@ -61,7 +61,7 @@ class FileFenceTest extends FenceContract {
     }
 
     @Test
-    void aFileWithSomethingElseIsRefusedWithTheMend() throws IOException {
+    void rejectsCorruptFileWithRemedy() throws IOException {
         for (String content : new String[]{"", "seven", "-1"}) {
             Files.writeString(file(), content);
             assertThatThrownBy(this::fence).isInstanceOf(IOException.class)
@@ -94,7 +94,7 @@ class FileFenceTest extends FenceContract {
     }
 
     @Test
-    void aNewOwnerWaitsForTheEffectThatIsUnderWay() throws Exception {
+    void newOwnerWaitsForEffectInFlight() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch end = new CountDownLatch(1);
         FileFence fence = FileFence.open(file());

@@ -117,7 +117,7 @@ class HttpFenceTest extends FenceContract {
     }
 
     @Test
-    void aMissingOrUnreadableHeaderIsToldByName() {
+    void namesMissingOrInvalidHeader() {
         assertThat(gate.admit(ignored -> null)).satisfies(verdict -> {
             assertThat(verdict.status()).isEqualTo(428);
             assertThat(verdict.text()).startsWith("header Highlander-Lease is missing");

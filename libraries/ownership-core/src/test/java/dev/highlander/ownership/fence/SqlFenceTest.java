@@ -68,7 +68,7 @@ class SqlFenceTest extends FenceContract {
     }
 
     @Test
-    void aMissingTableIsCreatedByWhatNeedsItFirst() throws Exception {
+    void createsMissingTableOnFirstUse() throws Exception {
         execute("drop table highlander_fence");
         assertThat(fence.raise(LEASE, HolderId.of("ann", "1"), new Epoch(3)).toCompletableFuture().join())
                 .isEqualTo(new Fence.Answer(true, new Epoch(3)));
@@ -79,7 +79,7 @@ class SqlFenceTest extends FenceContract {
     }
 
     @Test
-    void aRoleThatMayNotCreateTheTableIsToldTheStatement() throws Exception {
+    void roleWithoutCreateRightGetsTableDefinition() throws Exception {
         execute("create role clerk login");
         PGSimpleDataSource asClerk = new PGSimpleDataSource();
         asClerk.setUrl(database.getUrl());
@@ -106,7 +106,7 @@ class SqlFenceTest extends FenceContract {
     }
 
     @Test
-    void aNewOwnerWaitsForTheTransactionUnderWayAndThenSeesWhatItWrote() throws Exception {
+    void newOwnerWaitsForOpenTransactionAndSeesItsWrites() throws Exception {
         raise("ann", 1);
         try (Connection slow = database.getConnection()) {
             slow.setAutoCommit(false);
@@ -158,7 +158,7 @@ class SqlFenceTest extends FenceContract {
     }
 
     @Test
-    void aDatabaseOutOfReachFailsTheRaiseAndNamesWhatWasTried() {
+    void failedRaiseNamesTableLeaseAndEpoch() {
         SqlFence nowhere = SqlFence.in(database, "no_such_schema.fence", Runnable::run);
 
         assertThatThrownBy(() -> join(nowhere.raise(LEASE, holder("ann"), new Epoch(3))))

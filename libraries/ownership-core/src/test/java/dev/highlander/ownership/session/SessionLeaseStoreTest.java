@@ -81,7 +81,7 @@ class SessionLeaseStoreTest {
     }
 
     @Test
-    void aLeaseIsKeptForHoursAndTheStoreIsSeldomTold() {
+    void keepsLeaseForHoursWithFewWrites() {
         Epoch epoch = granted(anns, lease, ANN);
         ledger.requests.clear();
         int renewals = 3 * 4 * 60;

@@ -74,7 +74,7 @@ class ClientGoTest {
     }
 
     @Test
-    void clientGoTakesWhatWeLetExpireAndWeHaveLostIt() {
+    void clientGoTakesOverOurExpiredLease() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         assertThat(go.tryAcquireOrRenew()).isFalse();
         time.pass(TTL.minusMillis(1));
@@ -101,7 +101,7 @@ class ClientGoTest {
     }
 
     @Test
-    void weTakeWhatClientGoLetsExpireAndItHasLostIt() {
+    void takesOverExpiredLeaseOfClientGo() {
         assertThat(go.tryAcquireOrRenew()).isTrue();
         assertThat(held(acquire(store, lease, OURS, TTL)).lease().remaining()).isEqualTo(TTL);
         time.pass(TTL.minusMillis(1));
@@ -192,7 +192,7 @@ class ClientGoTest {
     }
 
     @Test
-    void clientGoSeesRenewalsAlsoWhenOurWallClockStandsStillOrGoesBack() {
+    void clientGoSeesRenewalsWhenOurWallClockStopsOrGoesBack() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         for (int i = 0; i < 12; i++) {
             time.pass(Duration.ofSeconds(5));

@@ -52,7 +52,7 @@ class ElectorsTest {
     }
 
     @Test
-    void aDeadOwnersLeaseGoesToOneWhoWaitsAfterATimeToLive() {
+    void waiterAcquiresDeadOwnersLeaseAfterTtl() {
         Gate network = new Gate(world.cluster.handler());
         Candidate dying = candidate("dying",
                 world.store(world.keep(network.client()), time, time.clock()));

@@ -19,7 +19,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void shortOnesLeaveASecondForWhatClientGoCannotTellApart() {
+    void shortTtlGetsExtraSecondForClientGo() {
         assertThat(LeaseTimes.seconds(SHORT)).isEqualTo(2);
         assertThat(LeaseTimes.seconds(Duration.ofSeconds(3))).isEqualTo(4);
         assertThat(LeaseTimes.seconds(Duration.ofSeconds(4))).isEqualTo(4);
@@ -42,7 +42,7 @@ class LeaseTimesTest {
     }
 
     @Test
-    void aWallClockThatGoesBackOrStandsStillIsNotFollowed() {
+    void renewTimeAdvancesWhenWallClockStopsOrGoesBack() {
         assertThat(LeaseTimes.renewal("2026-01-01T15:00:00.500000Z", NOON, LONG))
                 .isEqualTo("2026-01-01T15:00:01.000000Z");
         assertThat(LeaseTimes.renewal("2026-01-01T12:00:00.123456Z", NOON, SHORT))

@@ -97,7 +97,7 @@ class NetworkTest {
     }
 
     @Test
-    void aWatchThatWasCutIsBegunAnewAndReleasesInBetweenAreHeardOf() throws IOException {
+    void cutWatchReconnectsAndReportsMissedRelease() throws IOException {
         AtomicInteger woken = new AtomicInteger();
         try (LeaseStore.Subscription _ = store.changes(List.of(lease), _ -> woken.incrementAndGet())) {
             await().atMost(Duration.ofSeconds(30)).until(() -> woken.get() > 0);
@@ -112,7 +112,7 @@ class NetworkTest {
     }
 
     @Test
-    void aWatchWhosePlaceIsForgottenListsAnew() throws IOException {
+    void watchRelistsAfterCompaction() throws IOException {
         AtomicInteger woken = new AtomicInteger();
         try (LeaseStore.Subscription _ = store.changes(List.of(lease, LeaseName.of("another")),
                 _ -> woken.incrementAndGet())) {

@@ -63,7 +63,7 @@ class StepsTest {
     // ---- Observation
 
     @Test
-    void aReadThatReturnsAnEarlierVersionReplacesWhatWasKnownBeforeEtcdWasRestored() {
+    void readOfEarlierVersionReplacesCacheAfterEtcdRestore() {
         granted(acquire(store, lease, "ann#1", TTL));
         LeaseObject snapshot = Objects.requireNonNull(store.known(lease));
         granted(acquire(store, lease, "ann#1", TTL));
@@ -122,7 +122,7 @@ class StepsTest {
     }
 
     @Test
-    void anObjectMadeAnewIsSeenAnew() {
+    void recreatedLeaseIsObservedFromTheStart() {
         granted(acquire(store, lease, "ann#1", TTL));
         time.pass(TTL.minusSeconds(1));
         world.delete(lease);
@@ -148,7 +148,7 @@ class StepsTest {
     // ---- Requests
 
     @Test
-    void aRenewalIsOneRequestAndSoIsAReleaseAndAnAcquireOfWhatIsKnownToBeFree() {
+    void renewReleaseAndAcquireOfFreeLeaseTakeOneRequestEach() {
         long epoch = granted(acquire(store, lease, "ann#1", TTL));
         int before = gate.steps();
         call(store.renew(lease, ann, new Epoch(epoch), TTL));
@@ -175,7 +175,7 @@ class StepsTest {
     }
 
     @Test
-    void noMoreStepsThanAgreedAreUnderWay() {
+    void limitsRequestsInFlight() {
         KubernetesLeaseStore narrow = world.keep(new KubernetesLeaseStore(client,
                 KubernetesLeaseOptions.in(World.NAMESPACE).withInFlight(3)
                         .withRequestTimeout(Duration.ofMinutes(1)),
@@ -205,7 +205,7 @@ class StepsTest {
     // ---- Conflicts
 
     @Test
-    void ofSixteenObserversInAStormOneHoldsAtATimeAndNoEpochIsGivenTwice() throws Exception {
+    void sixteenContendersNeverOverlapOrShareAnEpoch() throws Exception {
         List<KubernetesLeaseStore> observers = IntStream.range(0, 16)
                 .mapToObj(_ -> world.store(world.cluster.client(), time, time.clock())).toList();
         AtomicInteger owners = new AtomicInteger();
@@ -301,7 +301,7 @@ class StepsTest {
     // ---- The object
 
     @Test
-    void deletionWhileHeldIsALossAndTheEpochsBeginAnew() {
+    void deletingHeldLeaseIsALossAndRestartsEpochs() {
         long epoch = granted(acquire(store, lease, "ann#1", TTL));
         long second = advanceBy(epoch, 10);
         assertThat(second).isEqualTo(12);
@@ -333,7 +333,7 @@ class StepsTest {
     }
 
     @Test
-    void advanceUpToWhatFitsIsShownInTheField() {
+    void advanceFillsLeaseTransitionsUpToItsMaximum() {
         call(store.advance(lease, new Epoch(1L << 31)));
         assertThat(world.object(lease).getSpec().getLeaseTransitions()).isEqualTo(Integer.MAX_VALUE);
         assertThat(granted(acquire(store, lease, "ann#1", TTL))).isEqualTo((1L << 31) + 1);
@@ -425,7 +425,7 @@ class StepsTest {
     }
 
     @Test
-    void closingFailsWhatIsUnderWayAndWhatComes() {
+    void closeFailsInFlightAndLaterRequests() {
         gate.hold("GET");
         CompletionStage<Lease> read = store.read(lease);
         await().until(() -> gate.heldBack() == 1);

@@ -94,7 +94,7 @@ class WatchTest {
     }
 
     @Test
-    void oneWatchServesAllWhoWait() {
+    void oneWatchServesAllSubscribers() {
         List<LeaseStore.Subscription> subscriptions = new ArrayList<>();
         List<LeaseName> names = IntStream.range(0, 200).mapToObj(i -> LeaseName.of("shard/" + i)).toList();
         names.forEach(name -> subscriptions.add(store.changes(List.of(name), woken::add)));
@@ -140,7 +140,7 @@ class WatchTest {
     }
 
     @Test
-    void whereWatchingIsForbiddenListsTellTheNewsAndLeasesWorkAllTheSame() {
+    void fallsBackToListingWhenWatchIsForbidden() {
         gate.refuse(403, "WATCH");
         try (LeaseStore.Subscription _ = store.changes(List.of(lease), woken::add)) {
             long epoch = granted(acquire(store, lease, "ann#1", TTL));

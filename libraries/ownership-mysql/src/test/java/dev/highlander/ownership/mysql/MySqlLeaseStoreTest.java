@@ -135,7 +135,7 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     @Test
-    void ofStoresThatRaceForEachEpochExactlyOneWins() {
+    void exactlyOneRacingStoreWinsEachEpoch() {
         LeaseName lease = LeaseName.of("race");
         List<MySqlLeaseStore> stores = IntStream.range(0, 4).mapToObj(i -> MySqlLeaseStore.open(server.url(), time))
                 .toList();

@@ -120,7 +120,7 @@ class DataSourceContractTest extends JdbcLeaseStoreContract {
     }
 
     @Test
-    void ofAnUnknownPoolOneConnectionIsKeptForRenewals() throws SQLException {
+    void keepsOneConnectionOfUnknownPoolForRenewals() throws SQLException {
         try (HikariDataSource two = newPool(2)) {
             DataSource unknown = (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(),
                     new Class<?>[]{DataSource.class},

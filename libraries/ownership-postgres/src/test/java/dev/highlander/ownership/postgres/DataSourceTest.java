@@ -87,7 +87,7 @@ class DataSourceTest {
     }
 
     @Test
-    void ofManyThatMigrateAtOnceOneIsGrantedTheLease() {
+    void concurrentMigrationsGrantLeaseOnce() {
         try (HikariDataSource wide = pool(6)) {
             List<PostgresLeaseStore> stores = new ArrayList<>();
             List<CompletionStage<LeaseAnswer>> answers = new ArrayList<>();

@@ -113,7 +113,7 @@ class GoControllerTest {
     }
 
     @Test
-    void epochsGoOnGrowingWhateverItDoesToTheRow() {
+    void epochsKeepGrowingWhenGoControllerChangesTheRow() {
         long last = 0;
         for (int i = 1; i <= 4; i++) {
             HolderId claim = HolderId.of("ann", "t" + i);
@@ -131,7 +131,7 @@ class GoControllerTest {
     }
 
     @Test
-    void itsRowsFromBeforeTheMigrationStay() {
+    void migrationKeepsRowsOfGoController() {
         String other = withTheGoControllersTable(server.database());
         server.execute(other, "insert into leader_locks values ('" + KEY
                 + "', 'go-1', 'c', '{\"a\": 1}', now(), now(), now() + interval '1 minute', 7)");

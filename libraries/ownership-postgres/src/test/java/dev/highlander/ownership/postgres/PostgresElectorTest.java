@@ -60,7 +60,7 @@ class PostgresElectorTest {
     }
 
     @Test
-    void aDatabaseThatLostItsDataIsNoticedAndMended() {
+    void detectsLostDataAndRecoversByAdvance() {
         try (PostgresLeaseStore one = server.open(database)) {
             Server.call(one.advance(LEASE, new Epoch(41)));
             try (Elector ann = elector(one, "ann", ofSeconds(30))) {

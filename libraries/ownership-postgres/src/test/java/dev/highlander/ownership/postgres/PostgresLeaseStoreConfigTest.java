@@ -32,7 +32,7 @@ class PostgresLeaseStoreConfigTest {
     }
 
     @Test
-    void ofSeveralHostsThePrimaryIsUsed() {
+    void choosesPrimaryAmongSeveralHosts() {
         assertThat(PostgresUrl.parse("postgres://a:5432,b:5433/n").properties()).containsEntry("targetServerType",
                 "primary");
         assertThat(PostgresUrl.parse("postgres://a,b/n?target_session_attrs=any").properties())
@@ -67,7 +67,7 @@ class PostgresLeaseStoreConfigTest {
     }
 
     @Test
-    void refusesWhatIsOutOfRange() {
+    void rejectsSettingsOutOfRange() {
         refuses("schema: 'Public\"; drop'", config -> config.schema("Public\"; drop"));
         refuses("connections: 0, expected 1 to 64", config -> config.connections(0));
         refuses("answerTimeout: 10ms, expected 50ms to 60000ms", config -> config.answerTimeout(Duration.ofMillis(10)));

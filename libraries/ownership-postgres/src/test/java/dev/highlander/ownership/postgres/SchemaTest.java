@@ -33,7 +33,7 @@ class SchemaTest {
     private final String database = server.database();
 
     @Test
-    void ofManyThatStartAtOnceAllWork() {
+    void concurrentStartsMigrateOnceAndAllWork() {
         List<PostgresLeaseStore> stores = new ArrayList<>();
         List<CompletionStage<LeaseAnswer>> answers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {

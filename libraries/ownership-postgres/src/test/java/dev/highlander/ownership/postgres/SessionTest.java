@@ -72,7 +72,7 @@ class SessionTest {
     }
 
     @Test
-    void aProcessThatStandsStillKeepsItsLeaseUntilItExpires() throws Exception {
+    void pausedProcessKeepsLeaseUntilItExpires() throws Exception {
         Duration ttl = ofSeconds(4);
         try (PostgresLeaseStore store = server.open(database);
                 HolderProcess holder = HolderProcess.start(server.url(database), LEASE, ttl);
@@ -122,7 +122,7 @@ class SessionTest {
     }
 
     @Test
-    void aSessionEndedByTheServerWhoseProcessCanNotComeBackIsNoDeathEither() throws IOException {
+    void sessionKilledByServerDoesNotFreeLease() throws IOException {
         // The holder's own sockets are cut as by a server's administrator, and it finds no way back: only time ends its lease.
         try (PostgresLeaseStore other = server.open(database)) {
             PostgresLeaseStore holding = server.open(database);

@@ -122,7 +122,7 @@ class TroubleTest {
     }
 
     @Test
-    void aWrongPasswordIsToldButNotShown(@TempDir Path folder) throws IOException {
+    void reportsWrongPasswordWithoutPrintingIt(@TempDir Path folder) throws IOException {
         try (Server own = Server.in(folder)) {
             own.execute("postgres", "create role guarded login password 'right-horse'");
             Path rules = folder.resolve("data").resolve("pg_hba.conf");

@@ -26,7 +26,7 @@ class ElectionLogTest {
     Path folder;
 
     @Test
-    void everyElectionIsToldWithItsCause() throws Exception {
+    void logsEveryElectionWithItsCause() throws Exception {
         try (LogOf log = new LogOf(GroupStateMachine.class);
                 SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3)) {
@@ -61,7 +61,7 @@ class ElectionLogTest {
     }
 
     @Test
-    void theLeaderTellsHowLongACommitTakes() throws Exception {
+    void onlyLeaderReportsCommitLatency() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             List<Duration> leaders = new CopyOnWriteArrayList<>();
             List<Duration> followers = new CopyOnWriteArrayList<>();

@@ -37,7 +37,7 @@ class LeaderLeaseStoreTest {
     }
 
     @Test
-    void theEpochOfAnUnheardGrantIsNotToldAsAnothers() {
+    void unconfirmedOwnGrantIsNotReportedAsAnothersEpoch() {
         group.known = new Lease(LEASE, new Epoch(7), ANN, null, Duration.ofMillis(300));
         assertThat(ask(new LeaseRequest.Acquire(LEASE, ANN, TTL))).isEqualTo(nothing());
 

@@ -30,7 +30,7 @@ class QuorumLossTest {
 
     @ParameterizedTest
     @MethodSource("doubts")
-    void aLossMustBeBeyondDoubtForAWholeTtl(Map<String, GroupReport> doubt) {
+    void quorumLossMustBeCertainForFullTtl(Map<String, GroupReport> doubt) {
         QuorumLoss loss = new QuorumLoss(Duration.ofNanos(10));
         assertThat(loss.observe(LOST, 0)).isFalse();
         assertThat(loss.observe(doubt, 10)).isFalse();

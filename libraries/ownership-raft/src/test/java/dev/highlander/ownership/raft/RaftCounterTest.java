@@ -87,7 +87,7 @@ class RaftCounterTest {
     }
 
     @Test
-    void oneAloneRunsInPlainTextIfItIsTold() throws Exception {
+    void singleNodeRunsWithoutTlsWhenInsecureIsSet() throws Exception {
         compile();
         int port = Ports.next(1).getFirst();
         start("a", Map.of("HIGHLANDER_RAFT_MEMBERS", "a=127.0.0.1:" + port, "HIGHLANDER_RAFT_INSECURE", "true",

@@ -213,7 +213,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void anAdminSeesAllAndIsToldWhatCantBeDone() throws Exception {
+    void adminListsMembersAndReportsImpossibleChanges() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             String leader = group.leader().status().node();
             get(group.leader().map().put("key", "value"));
@@ -238,7 +238,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void aDamagedLogIsToldWithWhatHelps() throws Exception {
+    void reportsDamagedLogWithRemedy() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             MapEntry written = get(group.leader().map().put("key", "value"));
             for (int i = 0; i < 20; i++) {
@@ -261,7 +261,7 @@ class RaftMembershipTest {
     }
 
     @Test
-    void theLastOfThreeGoesOnAloneWhenToldSo() throws Exception {
+    void lastOfThreeContinuesAloneAfterRecovery() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             RaftReplica leader = group.leader();
             String last = leader.status().node();

@@ -119,7 +119,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void allStopAndComeBackWithWhatTheyHad() throws Exception {
+    void dataSurvivesRestartOfAllNodes() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
             get(group.leader().map().put("key", "value"));
             List<String> ids = group.members().stream().map(RaftMember::id).toList();

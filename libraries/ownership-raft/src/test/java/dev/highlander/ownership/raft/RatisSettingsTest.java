@@ -17,7 +17,7 @@ class RatisSettingsTest {
     private final RaftProperties properties = RatisSettings.properties(config);
 
     @Test
-    void aFollowerAcknowledgesOnlyWhatItHasWritten() {
+    void followerAcknowledgesOnlyFlushedEntries() {
         assertThat(RaftServerConfigKeys.Log.appendEntriesComposeEnabled(properties)).isFalse();
         assertThat(RaftServerConfigKeys.Log.unsafeFlushEnabled(properties)).isFalse();
         assertThat(RaftServerConfigKeys.Log.asyncFlushEnabled(properties)).isFalse();
@@ -30,7 +30,7 @@ class RatisSettingsTest {
     }
 
     @Test
-    void answersAreRememberedForWhatComesLate() {
+    void retryCacheKeepsResponsesForLateRetries() {
         assertThat(RaftServerConfigKeys.RetryCache.expiryTime(properties).toLong(TimeUnit.SECONDS))
                 .isGreaterThanOrEqualTo(10);
     }

@@ -115,7 +115,7 @@ class GoControllerTest {
     }
 
     @Test
-    void theirLockKeepsUsOutAndTellsWhoHasItForHowLong() {
+    void goControllersLockIsReportedWithHolderAndRemainingTime() {
         assertThat(goTakes("go-controller")).isTrue();
 
         Lease held = heldAgainst(ann);
@@ -215,7 +215,7 @@ class GoControllerTest {
     }
 
     @Test
-    void theyMayTakeWhatIsKeptBackForOurSuccessor() {
+    void goControllerMayTakeLeaseReservedForSuccessor() {
         Epoch epoch = grant(ann);
         Waiting.get(store.submit(
                 new LeaseRequest.Release(lease, ann, epoch, "node-b", TTL)));

@@ -193,7 +193,7 @@ class RedisAccessTest {
     }
 
     @Test
-    void aCertificateOfAnotherHostIsRefusedUnlessToldOtherwise() throws Exception {
+    void rejectsCertificateOfAnotherHostUnlessVerificationIsOff() throws Exception {
         Path certificate = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
         makeCertificate(certificate, key, "dns:elsewhere.example");

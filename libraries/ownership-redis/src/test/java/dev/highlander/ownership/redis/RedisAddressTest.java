@@ -80,7 +80,7 @@ class RedisAddressTest {
     }
 
     @Test
-    void readsWhatTheGoControllerIsTold() {
+    void readsGoControllersSettings() {
         assertThat(RedisLeaseStoreConfig.ofHighlander("localhost:6379", "", 0).build().address())
                 .isEqualTo(RedisAddress.parse("redis://localhost:6379"));
         assertThat(RedisLeaseStoreConfig.ofHighlander("h:1", "p@:/", 5).build().address())

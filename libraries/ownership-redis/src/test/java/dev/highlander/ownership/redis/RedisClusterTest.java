@@ -171,7 +171,7 @@ class RedisClusterTest extends LeaseStoreContract {
     }
 
     @Test
-    void aReleaseAnywhereWakesThoseWhoListenAnywhereElse() {
+    void advanceNotifiesSubscribersAcrossClusterNodes() {
         await().atMost(LONG).until(store::hearsWakeUps);
         for (int i = 0; i < 20; i++) {
             LeaseName lease = LeaseName.of(prefix + "woken/" + i);

@@ -83,7 +83,7 @@ class RedisFaultsTest {
     }
 
     @Test
-    void aServerThatLostItsDataIsFoundOutByTheFenceAndMendedByAnAdvance() {
+    void fenceDetectsLostDataAndAdvanceRecovers() {
         RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         awaitConnected(store);
@@ -183,7 +183,7 @@ class RedisFaultsTest {
     }
 
     @Test
-    void aServerThatStandsStillIsToldAsATimeOutAndReplacedByANewConnection() {
+    void frozenServerTimesOutAndStoreReconnects() {
         RedisServer redis = start();
         RedisLeaseStore store = opened(RedisLeaseStoreConfig.builder(redis.uri())
                 .commandTimeout(Duration.ofMillis(200)).connectTimeout(Duration.ofMillis(500)).build());
@@ -284,7 +284,7 @@ class RedisFaultsTest {
     }
 
     @Test
-    void aClosedStoreLeavesNoThreadAndFailsWhatIsUnderWay() {
+    void closeEndsThreadsAndRequestsInFlight() {
         RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         awaitConnected(store);

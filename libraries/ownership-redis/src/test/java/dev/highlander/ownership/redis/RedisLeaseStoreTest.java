@@ -152,7 +152,7 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
     }
 
     @Test
-    void anEpochBeyondWhatALuaNumberHoldsIsExact() {
+    void epochBeyondLuaPrecisionIsExact() {
         Epoch beyond = new Epoch((1L << 53) + 1);
 
         assertThat(Waiting.get(store.advance(lease, beyond)).epoch()).isEqualTo(beyond);

@@ -33,7 +33,7 @@ class DeferredReadersTest {
             {"apiVersion":"apps/v1","kind":"ControllerRevision","revision":2,"data":{"spec":{"template":{}}}}""", """
             {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","spec":{"versions":[{"schema":{
              "openAPIV3Schema":{"additionalProperties":true,"default":null,"not":{"items":{"type":"string"}}}}}]}}"""})
-    void readsWhatTheClientReadsWithoutIt(String json) {
+    void decodesLikeTheDefaultSerialization(String json) {
         KubernetesResource usual = new KubernetesSerialization().unmarshal(json, KubernetesResource.class);
 
         // Compare the strings, which include every field and class, because the model's lists have identity equality.

@@ -76,7 +76,7 @@ class PartialListWatchTest {
     }
 
     @Test
-    void itTellsWhatIsHere() throws Exception {
+    void holdsShardOnlyAfterListingIt() throws Exception {
         Letters first = new Letters("a");
         assertThat(partial.holds(first)).as("nothing is listed").isFalse();
         list();

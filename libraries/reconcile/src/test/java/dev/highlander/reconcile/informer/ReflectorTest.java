@@ -157,7 +157,7 @@ class ReflectorTest {
     }
 
     @Test
-    void aForgottenRevisionMeansANewListThatTellsWhatWasMissed() {
+    void expiredRevisionCausesRelistThatReportsMissedChanges() {
         run(new Lists("7", List.of(map("kept", 1), map("changed", 2), map("gone", 3))),
                 new Fails(new ListWatch.ExpiredException("too old resource version: 7 (20)")),
                 new Lists("40", List.of(map("kept", 1), map("changed", 30), map("new", 31))));
@@ -196,7 +196,7 @@ class ReflectorTest {
     }
 
     @Test
-    void aThrottledWatchWaitsAsLongAsItIsToldAndDoesNotList() {
+    void throttledWatchHonorsRetryAfterWithoutRelisting() {
         run(new Fails(rejection(503, "starting", "3")), new Lists("7", List.of()),
                 new Fails(rejection(429, "too many requests", "20")), new Fails(rejection(429, "again", "86400")));
 

@@ -74,7 +74,7 @@ class ResponseDecoderTest {
     }
 
     @Test
-    void longEventsOfOneChecksumAreToldApartWhereTheirBeginningNamesNoVersion() throws IOException {
+    void distinguishesLongEventsWithSameChecksum() throws IOException {
         String event = """
                 {"type":"ADDED","object":{"data":{"k":"%s"},"metadata":{"uid":"%%s","resourceVersion":"12"}}}"""
                 .formatted("x".repeat(400));
@@ -265,7 +265,7 @@ class ResponseDecoderTest {
     }
 
     @Test
-    void anAddressSaysWhatIsAskedFor() {
+    void buildsUrlAndAcceptHeaderFromQuery() {
         ResourceQuery pods = ResourceQuery.of(Pod.class).at("https://host:6443/").in("n").withLabel("app", "a b")
                 .withField("spec.nodeName", "one").withField("status.phase", "Running");
 

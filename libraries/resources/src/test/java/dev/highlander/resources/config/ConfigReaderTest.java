@@ -80,7 +80,7 @@ class ConfigReaderTest {
             """;
 
     @Test
-    void aFileThatTheGoControllerReadsIsReadWhole() throws InvalidConfigException {
+    void readsEverySettingOfGoControllersFile() throws InvalidConfigException {
         HighlanderConfig config = read(EVERYTHING).config();
 
         assertThat(config.id()).isEqualTo("controller-1");
@@ -151,7 +151,7 @@ class ConfigReaderTest {
     }
 
     @Test
-    void everyFaultIsFoundAtOnceWithItsPlaceAndWhatWasExpected() {
+    void reportsAllErrorsAtOnceWithLocationAndExpectedValue() {
         assertThat(refused("""
                 tenat: x
                 port: eighty
@@ -263,7 +263,7 @@ class ConfigReaderTest {
     }
 
     @Test
-    void aConsoleThatOthersReachMustKnowWhoMayComeIn() throws InvalidConfigException {
+    void nonLoopbackConsoleRequiresAuthentication() throws InvalidConfigException {
         assertThat(refused("console: {bind: 0.0.0.0}\n")).containsExactly(
                 "c.yaml:1:17: console.bind: found `0.0.0.0`, expected a loopback address; any other requires authentication by console.operateTokenFile, console.readTokenFile or console.clientCA");
         assertThat(refused("console: {bind: here}\n")).singleElement().asString().contains("an IP address such as");

@@ -91,7 +91,7 @@ class GoFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"workloads: {}", "workloads: {processes: []}", ONE, ONE + "---\n", "databaseURL:\n" + ONE,
         ONE + "      env:\n      args: [x]\n", ONE + "      env: null\n"})
-    void aCompleteFilePrunesUnlessToldNotTo(String text) throws InvalidConfigException {
+    void completeFilePrunesUnlessDisabled(String text) throws InvalidConfigException {
         assertThat(read(text).config().removesUnlisted()).isTrue();
         assertThat(read("prune: false\n" + text).config().removesUnlisted()).isFalse();
     }

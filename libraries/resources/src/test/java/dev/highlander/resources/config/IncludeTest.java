@@ -61,7 +61,7 @@ class IncludeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"up.d", "links", "release", "release/app.yaml"})
-    void nobodyElseMayWriteAnythingOnTheWayToAFile(String writable) throws Exception {
+    void rejectsFileWhosePathOthersCanWrite(String writable) throws Exception {
         chmod(Files.createDirectory(folder.resolve("links")), "rwxr-xr-x");
         chmod(Files.createDirectory(folder.resolve("release")), "rwxr-xr-x");
         write("release/app.yaml", WORKER);

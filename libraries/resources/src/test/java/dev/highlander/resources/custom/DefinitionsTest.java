@@ -44,7 +44,7 @@ class DefinitionsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void theCommittedFileIsWhatTheRecordsSay(String name) throws IOException {
+    void committedCrdMatchesRecords(String name) throws IOException {
         Path file = COMMITTED.resolve(name);
         String wanted = Objects.requireNonNull(makers().get(name)).get().yaml();
         if ("write".equals(System.getProperty("highlander.definitions"))) {

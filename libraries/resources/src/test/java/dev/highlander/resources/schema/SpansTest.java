@@ -19,7 +19,7 @@ class SpansTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "s", "1d", "-5s", "5 m", "1h-3m", "99999999h", "5mx"})
-    void anythingElseIsNot(String text) {
+    void rejectsOtherText(String text) {
         assertThat(Spans.parse(text)).isEmpty();
     }
 

@@ -21,7 +21,7 @@ class KeyRuleTest {
     }
 
     @Test
-    void theWholeUidsUpperHalfIsItsPosition() {
+    void positionIsUpperHalfOfUidHash() {
         GenericKubernetesResource object = object("default", "web-1");
         assertThat(KeyRule.parse("uid").position(object))
                 .isEqualTo(KeyRule.hash("0f9b0c5e-5a8e-4a53-9d5a-3a2f3c9c4d11") >>> 32);
@@ -37,7 +37,7 @@ class KeyRuleTest {
     }
 
     @Test
-    void everyRuleReadsWhatItNames() {
+    void eachRuleExtractsItsKey() {
         GenericKubernetesResource object = object("default", "web-1");
         object.getMetadata().setLabels(Map.of("tenant", "t-7"));
         object.setAdditionalProperty("spec", Map.of("customer", "acme"));

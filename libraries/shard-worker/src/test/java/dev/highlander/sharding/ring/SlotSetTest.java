@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class SlotSetTest {
     @Test
-    void rangesSayExactlyWhatTheSlotsAreAndNeighboursAreJoined() {
+    void rangesRoundTripAndJoinNeighbors() {
         Random chance = new Random(3);
         for (int i = 0; i < 200; i++) {
             int odds = 1 + chance.nextInt(100);

@@ -42,7 +42,7 @@ class StrategyTest {
 
     @ParameterizedTest
     @MethodSource("promises")
-    void everySlotHasAMemberAndFewMoveWhoeverComesAndGoes(Promise promise) {
+    void assignsEverySlotAndMovesFewAsMembersChange(Promise promise) {
         Random chance = new Random(7);
         List<Member> members = new ArrayList<>(members(3));
         Ring ring = promise.strategy().assign(Ring.EMPTY, members);
@@ -79,7 +79,7 @@ class StrategyTest {
 
     @ParameterizedTest
     @MethodSource("promises")
-    void itComesToRestAndTheOrderOfMembersDoesNotMatter(Promise promise) {
+    void assignmentConvergesRegardlessOfMemberOrder(Promise promise) {
         List<Member> members = new ArrayList<>(members(7));
         Ring ring = Ring.EMPTY;
         for (int i = 0; i < 3; i++) {

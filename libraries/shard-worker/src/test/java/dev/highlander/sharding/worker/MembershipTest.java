@@ -163,7 +163,7 @@ class MembershipTest {
     }
 
     @Test
-    void othersAreToldWhatIsFreeBeforeAnythingThatTakesLongerForMoreKeys() {
+    void reportsReleaseBeforeWorkThatGrowsWithKeys() {
         owning();
         time.pass(Duration.ofSeconds(9));
         leave();

@@ -55,7 +55,7 @@ class StateTransferTest {
     }
 
     @Test
-    void aWholeMebibyteGoesAlongAndNothingStaysBehind() {
+    void transfersMebibyteOfStateAndCleansUp() {
         byte[] state = new byte[1 << 20];
         new Random(1).nextBytes(state);
         old.state = state;
@@ -66,7 +66,7 @@ class StateTransferTest {
     }
 
     @Test
-    void twoThatInheritFromOneGetWhatIsTheirs() {
+    void eachSuccessorInheritsStateOfItsOwnSlots() {
         StateTransfer from = transfer("a", old);
         old.state = new byte[]{1};
         from.leaves(slots(0, 100), 7);

@@ -39,7 +39,7 @@ class CrowdedClusterTest {
     private static final String POD = "'spec':{'containers':[{'name':'main','image':'app:#','command':['run','#']}]}";
 
     @Test
-    void itsLiveHeapStaysSmall(@TempDir Path folder) throws Exception {
+    void liveHeapStaysSmall(@TempDir Path folder) throws Exception {
         int port = Ports.next();
         try (TestCluster cluster = TestCluster.start();
                 CrowdedApiServer api = new CrowdedApiServer(cluster.client(), crowds())) {
@@ -74,7 +74,7 @@ class CrowdedClusterTest {
     }
 
     @Test
-    void itStartsAndLeadsAlthoughTheApiServerThrottlesIt(@TempDir Path folder) throws Exception {
+    void startsAndLeadsDespiteThrottling(@TempDir Path folder) throws Exception {
         int port = Ports.next();
         try (TestCluster cluster = TestCluster.start();
                 CrowdedApiServer api = new CrowdedApiServer(cluster.client(), List.of())) {

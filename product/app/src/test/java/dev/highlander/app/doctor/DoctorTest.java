@@ -81,7 +81,7 @@ class DoctorTest {
     }
 
     @Test
-    void anAccountWithoutRolesIsToldEachRuleThatItLacks() throws Exception {
+    void namesEachRuleThatAccountLacks() throws Exception {
         KubernetesClient account = cluster.client("system:serviceaccount:default:bare");
 
         assertThat(new PermissionCheck(account, config("storageType: lease")).run()).contains(Finding.fail(

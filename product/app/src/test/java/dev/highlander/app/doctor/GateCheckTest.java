@@ -37,7 +37,7 @@ class GateCheckTest {
     }
 
     @Test
-    void anAccountThatCannotListPodsIsToldThatNothingWasChecked() {
+    void skipsCheckIfAccountCannotListPods() {
         assertThat(new GateCheck(cluster.client("system:serviceaccount:default:bare"), "default").run())
                 .extracting(Finding::level).containsExactly(Finding.Level.SKIP);
     }

@@ -39,7 +39,7 @@ class AgentOptionsTest {
     }
 
     @Test
-    void anotherBuildSaysWhatToDoAboutItsImage() {
+    void nonReleaseBuildAdvisesPassingAnImage() {
         InjectOptions.Agent agent = CommandLine.populateCommand(new AgentOptions()).checked(system, warnings::add);
         assertThat(agent.image()).isEqualTo(GuardSettings.DEFAULT_IMAGE);
         assertThat(agent.architectures()).isEmpty();

@@ -62,7 +62,7 @@ class GuardedPodTest {
     }
 
     @Test
-    void theAutoscalerIsToldOfOurVolumesBesideTheUsers() {
+    void addsGuardVolumesToUsersSafeToEvictAnnotation() {
         String name = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
         assertThat(GuardedPod.annotations(Map.of(name, "cache"))).containsEntry(name,
                 "cache,highlander-tools,highlander-grant,highlander-status");

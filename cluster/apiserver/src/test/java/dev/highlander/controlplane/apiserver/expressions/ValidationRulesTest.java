@@ -106,7 +106,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void aBrokenRuleIsToldInItsOwnWords() {
+    void failedRuleReportsItsMessageReasonAndPath() {
         String rules = "{rule: 'self.size < 3'}, {rule: 'self.size < 4', message: too large, reason: FieldValueForbidden, "
                 + "fieldPath: .size}, {rule: 'self.size < 5', messageExpression: '\"%d is too much\".format([self.size])', "
                 + "reason: FieldValueRequired, fieldPath: \".labels['k']\"}, "
@@ -155,7 +155,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void rulesOfChangesCompareWithWhatStoodThereBefore() {
+    void transitionRulesCompareWithOldValue() {
         String schema = """
                 type: object
                 properties:
@@ -267,7 +267,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void changesOfItemsThatCannotBeToldApartCannotBeRuled() {
+    void rejectsTransitionRuleOnUncorrelatableItems() {
         String schema = "{type: object, properties: {l: {type: array, items: {type: string, "
                 + "x-kubernetes-validations: [{rule: self == oldSelf}]}}}}";
         assertThat(refused(schema)).singleElement().asString().contains("oldSelf cannot be used on the uncorrelatable "

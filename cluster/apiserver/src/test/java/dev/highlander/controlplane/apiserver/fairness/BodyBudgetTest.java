@@ -22,7 +22,7 @@ class BodyBudgetTest {
     private final BodyBudget budget = new BodyBudget(6 * MEBIBYTE);
 
     @Test
-    void aBodyBeyondWhatMayBeHeldIsRejectedOverHttpWhileSmallOnesPass() throws Exception {
+    void rejectsBodyOverBudgetWhileSmallOnesPass() throws Exception {
         try (HttpServer server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null,
                 HttpLimits.defaults(), exchange -> {
                     int status;

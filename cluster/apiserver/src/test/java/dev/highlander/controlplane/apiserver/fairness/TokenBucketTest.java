@@ -15,7 +15,7 @@ class TokenBucketTest {
     private static final long SECOND = 1_000_000_000L;
 
     @Test
-    void aBurstPassesAndWhatComesAfterIsRefusedUntilTheNextToken() {
+    void refusesRequestsAfterBurstUntilNextToken() {
         TokenBucket bucket = new TokenBucket(10, 3, 0);
         assertThat(bucket.take(0, 0)).isZero();
         assertThat(bucket.take(0, 0)).isZero();
@@ -27,7 +27,7 @@ class TokenBucketTest {
     }
 
     @Test
-    void thoseWhoWaitGetOneTokenEach() {
+    void waitersGetSuccessiveTokens() {
         TokenBucket bucket = new TokenBucket(10, 1, 0);
         assertThat(bucket.take(0, SECOND)).isZero();
         assertThat(bucket.take(0, SECOND)).isEqualTo(SECOND / 10);

@@ -117,7 +117,7 @@ class FieldOwnershipTest {
     }
 
     @Test
-    void aNewNumberOfReplicasBelongsToWhoScaled() {
+    void scalingTransfersOwnershipOfReplicas() {
         ObjectNode live = object(
                 "{'spec':{'replicas':1},'metadata':{'managedFields':[{'manager':'a','operation':'Update',"
                         + "'apiVersion':'v1','time':'t','fieldsType':'FieldsV1','fieldsV1':{'f:spec':{'f:replicas':{},'f:size':{}}}}]}}");

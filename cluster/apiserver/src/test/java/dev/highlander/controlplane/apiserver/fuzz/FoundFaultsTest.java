@@ -103,7 +103,7 @@ class FoundFaultsTest {
     }
 
     @Test
-    void timesThatNoClockTellsAreRefused() throws IOException {
+    void rejectsInvalidSinceTime() throws IOException {
         String pods = "/api/v1/namespaces/fuzz/pods";
         ask("POST", pods, """
                 {"metadata":{"name":"talks"},"spec":{"nodeName":"n","automountServiceAccountToken":false,

@@ -170,7 +170,7 @@ class HttpServerTest {
     }
 
     @Test
-    void anArrayThatIsFilledAnewArrivesEachTimeAsItWas() throws Exception {
+    void reusedBufferDoesNotCorruptResponse() throws Exception {
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
         expected.writeBytes("head".getBytes(UTF_8));
         for (int i = 0; i < PIECES; i++) {
@@ -198,7 +198,7 @@ class HttpServerTest {
     }
 
     @Test
-    void nothingTellsWhatServesIt() throws IOException {
+    void responsesRevealNoServerDetails() throws IOException {
         for (String request : new String[]{get("/"), get("/fail"), "rubbish\r\n\r\n"}) {
             assertThat(ask(request).toLowerCase(java.util.Locale.ROOT)).doesNotContain("jetty")
                     .doesNotContain("server:")
@@ -236,7 +236,7 @@ class HttpServerTest {
     }
 
     @Test
-    void bodiesComeWholeHoweverTheyAreCut() throws IOException {
+    void readsFixedLengthAndChunkedBodies() throws IOException {
         assertThat(ask("POST /echo HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 3\r\n\r\nabc"))
                 .endsWith("abc");
         try (RawClient client = new RawClient(server.port())) {
@@ -249,7 +249,7 @@ class HttpServerTest {
     }
 
     @Test
-    void aClientThatWaitsIsToldToContinue() throws IOException {
+    void respondsToExpectHeaderWith100Continue() throws IOException {
         try (RawClient client = new RawClient(server.port())) {
             client.send("POST /echo HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n");
             assertThat(client.until("\r\n\r\n")).startsWith("HTTP/1.1 100 Continue");
@@ -258,7 +258,7 @@ class HttpServerTest {
     }
 
     @Test
-    void aClientThatWaitsWithTooMuchIsNotToldToContinue() throws IOException {
+    void respondsToOversizedExpectWith413() throws IOException {
         try (RawClient client = new RawClient(server.port())) {
             client.send("POST /echo HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 3000000\r\n\r\n");
             assertThat(client.untilClosed()).startsWith("HTTP/1.1 413 ").endsWith("too large");

@@ -160,7 +160,7 @@ class SecureHttpServerTest {
     }
 
     @Test
-    void aCertificateTellsWhoAsks() throws Exception {
+    void clientCertificateIdentifiesTheUser() throws Exception {
         Credential admin = pki.authority.client("admin", List.of("system:masters", "other"));
         for (HttpClient.Version version : HttpClient.Version.values()) {
             if (!version.name().equals("HTTP_3")) {

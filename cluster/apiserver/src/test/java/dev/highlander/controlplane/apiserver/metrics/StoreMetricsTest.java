@@ -29,7 +29,7 @@ class StoreMetricsTest {
     private final PrometheusRegistry registry = new PrometheusRegistry();
 
     @Test
-    void aScrapeTellsWhatTheStoreHasDoneAndHolds(@TempDir Path directory) throws Exception {
+    void exportsStoreWritesSizeAndCompaction(@TempDir Path directory) throws Exception {
         StoreOptions options = StoreOptions.defaults().observedBy(new StoreMetrics(registry));
         try (SystemTime time = new SystemTime("test-time"); Store store = JournalStore.open(directory, options)) {
             ApiServer server = ApiServer.over(store, ApiServerOptions.defaults(time).withMetrics(registry));

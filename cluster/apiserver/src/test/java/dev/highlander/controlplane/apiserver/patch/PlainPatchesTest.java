@@ -35,7 +35,7 @@ class PlainPatchesTest {
         "{'a':1} | [{'op':'copy','from':'/a','path':'/b'},{'op':'move','from':'/a','path':'/c'}] | {'b':1,'c':1}",
         "{'a':1} | [{'op':'test','path':'/a','value':1.0}] | {'a':1}",
         "{'a':[1,2,3]} | [{'op':'move','from':'/a/0','path':'/a/2'}] | {'a':[2,3,1]}"})
-    void operationsDoWhatTheyDoInKubernetes(String document, String patch, String expected) {
+    void jsonPatchOperationsMatchKubernetes(String document, String patch, String expected) {
         assertThat(json(document, patch)).isEqualTo(object(expected));
     }
 

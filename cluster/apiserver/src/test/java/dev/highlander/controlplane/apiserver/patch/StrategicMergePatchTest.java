@@ -60,7 +60,7 @@ class StrategicMergePatchTest {
     }
 
     @Test
-    void retainKeysDropsWhatItDoesNotName() {
+    void retainKeysDropsUnlistedFields() {
         assertThat(patch("{'spec':{'volumes':[{'name':'v','emptyDir':{}}]}}",
                 "{'spec':{'volumes':[{'name':'v','$retainKeys':['name','hostPath'],'hostPath':{'path':'/x'}}]}}"))
                 .isEqualTo(object("{'spec':{'volumes':[{'name':'v','hostPath':{'path':'/x'}}]}}"));

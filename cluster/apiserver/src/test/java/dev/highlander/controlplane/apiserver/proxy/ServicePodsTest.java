@@ -46,7 +46,7 @@ class ServicePodsTest {
     }
 
     @Test
-    void nobodyIsLedIntoTheServersOwnMachine() {
+    void refusesToProxyToServersLocalAddresses() {
         assertThat(Upstream.at("http", "127.0.0.1", "127.0.0.1", 80).port()).isEqualTo(80);
         for (String address : List.of("127.0.0.1", "169.254.169.254", "0.0.0.0", "::1")) {
             assertThatThrownBy(() -> Upstream.at("http", address, "10.0.0.1", 80)).isInstanceOf(StatusException.class)

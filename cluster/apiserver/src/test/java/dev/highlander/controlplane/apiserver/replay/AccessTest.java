@@ -86,7 +86,7 @@ class AccessTest {
     }
 
     @Test
-    void editHoldsWhatViewHoldsAndAServiceAccountIsASubject() throws Exception {
+    void serviceAccountWithEditRoleReadsAndWritesButSeesNoRoles() throws Exception {
         bind("edit", "{'kind':'ServiceAccount','name':'robot','namespace':'default'}");
         TrustedUser robot = new TrustedUser("system:serviceaccount:default:robot", List.of("system:serviceaccounts"));
         assertThat(ask(robot, "GET", CORE + "configmaps", "", Map.of()).status()).isEqualTo(200);
@@ -96,7 +96,7 @@ class AccessTest {
     }
 
     @Test
-    void nobodyGivesAwayWhatTheyDoNotHave() throws Exception {
+    void preventsPrivilegeEscalationThroughRolesAndBindings() throws Exception {
         bind("admin", "{'kind':'User','name':'jane','apiGroup':'rbac.authorization.k8s.io'}");
         String path = RBAC + "namespaces/default/roles";
         assertThat(jane("POST", path,
@@ -126,7 +126,7 @@ class AccessTest {
     }
 
     @Test
-    void aNodeSeesWhatItsPodsNeedAndNothingElse() throws Exception {
+    void nodeAccessesOnlyItselfAndObjectsOfItsPods() throws Exception {
         for (String name : List.of("needed", "other")) {
             admin("POST", CORE + "secrets", "{'metadata':{'name':'" + name + "'}}", 201);
         }

@@ -72,7 +72,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void yamlCreatesWhatIsNotThereAndTheSameAgainWritesNothing() throws Exception {
+    void applyCreatesObjectAndRepeatingItWritesNothing() throws Exception {
         RecordedExchange made = apply(DEPLOYMENT, "team", WEB);
         assertThat(made.status()).as(made.answer()).isEqualTo(201);
 
@@ -112,7 +112,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void aConflictNamesWhoOwnsWhatAndForceTakesIt() throws Exception {
+    void conflictNamesOwnerAndForceTakesOverField() throws Exception {
         apply(MAPS + "c", "one", map("c", "{a: x, b: w}"));
 
         RecordedExchange refused = apply(MAPS + "c", "two", map("c", "{a: other}"));
@@ -139,7 +139,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void itemsThatCannotBeToldApartAreRefused() throws Exception {
+    void rejectsListItemsWithDuplicateOrMissingKey() throws Exception {
         RecordedExchange twice = apply(DEPLOYMENT, "team", WEB + "      - {name: main, image: web:2}\n");
         assertThat(twice.status()).isEqualTo(400);
         assertThat(tree(twice).path("message").asText())
@@ -234,7 +234,7 @@ class AppliedRequestsTest {
     }
 
     @Test
-    void aScaleIsAppliedByWhoeverForcesItFromItsOwner() throws Exception {
+    void applyingScaleNeedsForceToTakeOverReplicas() throws Exception {
         apply(DEPLOYMENT, "team", WEB);
 
         RecordedExchange refused = apply(DEPLOYMENT + "/scale", "scaler", scale(3));

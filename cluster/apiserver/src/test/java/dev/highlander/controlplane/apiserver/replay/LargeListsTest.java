@@ -38,7 +38,7 @@ class LargeListsTest {
     // Uses sizes below and above the threshold for chunked responses.
     @ParameterizedTest
     @ValueSource(ints = {3, 200})
-    void aListIsWholeHoweverItIsSent(int maps) throws IOException {
+    void listIsCompleteWithAndWithoutGzip(int maps) throws IOException {
         make(maps);
 
         RecordedExchange plain = server.ask("GET", MAPS, Map.of("Accept", "application/json"), new byte[0]);
@@ -60,7 +60,7 @@ class LargeListsTest {
     }
 
     @Test
-    void aLargeTableIsWholeToo() throws IOException {
+    void largeTableHasAllRows() throws IOException {
         make(200);
 
         RecordedExchange table = server.ask("GET", MAPS + "?includeObject=Object",

@@ -137,7 +137,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void aLogThatIsNotThereAndANodeThatIsAwayAreToldApart() throws Exception {
+    void distinguishesMissingLogFromUnreachableNode() throws Exception {
         assertThat(ask("GET", PODS + "/p/log", "").answer()).isEqualTo("hello\n");
 
         RecordedExchange missing = ask("GET", PODS + "/p/log?previous=true", "");
@@ -177,7 +177,7 @@ class RequestHandlingTest {
     }
 
     @Test
-    void aCertificateThatIsNotBelievedIsNotTakenForNone() throws Exception {
+    void untrustedCertificateGets401InsteadOfAnonymousAccess() throws Exception {
         RecordedExchange anonymous = new RecordedExchange("GET", "/version", Map.of(), new byte[0],
                 new Peer("test", null, null), -1);
         server.handler().handle(anonymous);

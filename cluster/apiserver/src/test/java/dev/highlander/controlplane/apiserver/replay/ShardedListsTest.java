@@ -55,7 +55,7 @@ class ShardedListsTest {
     }
 
     @Test
-    void twoHalvesAreTheWholeAndHaveNothingInCommon() throws IOException {
+    void twoHalfRangesPartitionTheList() throws IOException {
         Set<String> lower = names(list(query(LOWER)));
         Set<String> upper = names(list(query(UPPER)));
 
@@ -67,7 +67,7 @@ class ShardedListsTest {
     }
 
     @Test
-    void theAnswerSaysByWhatItWasChosen() throws IOException {
+    void responseEchoesShardSelector() throws IOException {
         assertThat(list(query(LOWER)).at("/metadata/shardInfo/selector").asText()).isEqualTo(LOWER);
         assertThat(list("").path("metadata").has("shardInfo")).isFalse();
     }
@@ -88,7 +88,7 @@ class ShardedListsTest {
     }
 
     @Test
-    void aWatchTellsOnlyOfItsShard() throws IOException {
+    void watchSendsOnlyEventsOfItsShard() throws IOException {
         String frames = send("GET", MAPS + "?watch=true&timeoutSeconds=1&" + query(LOWER), "").answer();
 
         Set<String> seen = new HashSet<>();

@@ -76,7 +76,7 @@ class SigningRequestsTest {
     }
 
     @Test
-    void nobodyAsksForAllRightsOrApprovesWithoutLeave() throws Exception {
+    void rejectsMastersGroupAndUnauthorizedApproval() throws Exception {
         server.ask(ADMIN, "POST", PATH, request("all", CLIENT, "CN=ann,O=system:masters", "client auth"), 403);
         server.ask(ADMIN, "POST", PATH, request("ann", CLIENT, "CN=ann", "client auth"), 201);
         server.ask(ADMIN, "POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles", """

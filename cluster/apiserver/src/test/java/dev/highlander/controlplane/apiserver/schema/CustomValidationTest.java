@@ -42,7 +42,7 @@ class CustomValidationTest {
         "{'type':'string'} | null | must be of type string: \"null\"",
         "{'x-kubernetes-int-or-string':true} | true | must be of type integer,string: \"boolean\"",
         "{'type':'object','x-kubernetes-embedded-resource':true,'x-kubernetes-preserve-unknown-fields':true} | {'kind':'K'} | REQUIRED x.apiVersion"})
-    void everyRuleIsTold(String property, String value, String words) {
+    void reportsViolationOfEachSchemaRule(String property, String value, String words) {
         assertThat(faults(property, value)).singleElement().asString().contains(words);
     }
 
@@ -123,7 +123,7 @@ class CustomValidationTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"^[[:alpha:]]+$ | abc | ab1", "^(?P<n>x)$ | x | xx",
         "^[a&&b]$ | & | c",
         "^[[a]$ | [ | b", "^\\w+\\s?$ | a_1 | a-1", "^a{2,3}$ | aaa | aaaa"})
-    void patternsMeanWhatGoMeans(String pattern, String found, String missed) {
+    void patternsMatchAsInGo(String pattern, String found, String missed) {
         assertThat(TextPattern.compile(pattern).isFoundIn(found)).isTrue();
         assertThat(TextPattern.compile(pattern).isFoundIn(missed)).isFalse();
         assertThat(TextPattern.compile("^a$").isFoundIn("a\n")).isFalse();

@@ -63,7 +63,7 @@ class DecoderTest {
     }
 
     @Test
-    void unknownAndDuplicateFieldsAreRefusedToldOrDroppedAsAsked() {
+    void fieldValidationDecidesOnUnknownAndDuplicateFields() {
         String body = "{'spec':{'replicas':0,'replicas':1,'nonsense':1,'template':{'spec':{'containers':[{'name':'a','imagee':'c'}]}}}}";
         assertThatThrownBy(() -> json(DEPLOYMENT, body, FieldValidation.STRICT))
                 .hasMessage("Deployment in version \"v1\" cannot be "
@@ -109,7 +109,7 @@ class DecoderTest {
     }
 
     @Test
-    void yamlMeansWhatItMeansToKubernetes() {
+    void parsesYamlAsKubernetesDoes() {
         ObjectNode map = yaml(Recordings.decoder("v1", "ConfigMap"),
                 """
                         metadata:

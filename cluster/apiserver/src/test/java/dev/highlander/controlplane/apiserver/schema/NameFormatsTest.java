@@ -44,7 +44,7 @@ class NameFormatsTest {
     }
 
     @Test
-    void aLabelWithDotsIsToldSo() {
+    void rejectsDnsLabelWithDots() {
         assertThat(NameFormats.dnsLabel("a.b")).containsExactly("must not contain dots");
     }
 

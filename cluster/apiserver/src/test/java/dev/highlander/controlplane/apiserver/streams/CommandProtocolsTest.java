@@ -142,7 +142,7 @@ class CommandProtocolsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"v4.channel.k8s.io", "v4.base64.channel.k8s.io"})
-    void theOneBeforeTellsSuccessAsAStatus(String protocol) throws Exception {
+    void olderProtocolReportsSuccessAsStatus(String protocol) throws Exception {
         RecordingListener notes = new RecordingListener();
         open("/exec?command=0&stdout=true&stderr=true", notes, protocol);
         notes.closed.get(60, TimeUnit.SECONDS);

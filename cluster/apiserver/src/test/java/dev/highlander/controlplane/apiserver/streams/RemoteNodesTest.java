@@ -72,7 +72,7 @@ class RemoteNodesTest {
     }
 
     @Test
-    void aCommandIsSpokenToAndTellsHowItEnded() throws Exception {
+    void execForwardsStreamsResizeAndExitCode() throws Exception {
         try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), new Wanted(true, true, true, false))) {
             assertThat(session.await(Duration.ZERO)).isEmpty();
             session.resize(80, 24);
@@ -92,7 +92,7 @@ class RemoteNodesTest {
     }
 
     @Test
-    void aPortIsAConnectionWhoseDirectionsEndApart() throws Exception {
+    void portForwardSupportsHalfClose() throws Exception {
         byte[] much = "x".repeat(300_000).getBytes(UTF_8);
         try (Duplex connection = nodes.connect("node-a", "default", "web", 8080)) {
             connection.output().write(much);

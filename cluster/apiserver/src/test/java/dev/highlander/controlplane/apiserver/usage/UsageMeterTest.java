@@ -70,7 +70,7 @@ class UsageMeterTest {
     }
 
     @Test
-    void aContainerThatBeganAnewHasNoRateYet() throws Exception {
+    void restartedContainerHasNoRateYet() throws Exception {
         cpu();
         node.pass(Duration.ofSeconds(15));
         node.counted = 10;

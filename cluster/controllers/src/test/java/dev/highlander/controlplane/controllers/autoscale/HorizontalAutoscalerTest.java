@@ -122,7 +122,7 @@ class HorizontalAutoscalerTest {
     }
 
     @Test
-    void aTargetThatIsNotThereIsTold() throws Exception {
+    void reportsMissingScaleTarget() throws Exception {
         client.resource(half("nobody")).create();
         assertThat(informers.awaitSync(Duration.ofSeconds(30))).isTrue();
         autoscaler.start();

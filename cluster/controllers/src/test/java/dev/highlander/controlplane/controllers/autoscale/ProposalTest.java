@@ -50,7 +50,7 @@ class ProposalTest {
     }
 
     @Test
-    void percentagesAreOfWhatPodsAskFor() {
+    void utilizationIsRelativeToRequests() {
         Proposal proposal = Proposal.ofUtilization(2, 50, pods(List.of(), List.of(), 400, 600),
                 Map.of("p0", 500L, "p1", 500L));
         assertThat(proposal.replicas()).isEqualTo(4);

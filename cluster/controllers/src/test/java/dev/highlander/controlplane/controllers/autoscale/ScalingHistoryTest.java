@@ -39,7 +39,7 @@ class ScalingHistoryTest {
     }
 
     @Test
-    void policiesBoundWhatChangesWithinTheirPeriod() {
+    void policiesLimitScalingPerPeriod() {
         HorizontalPodAutoscalerBehavior slow = new HorizontalPodAutoscalerBehaviorBuilder().withNewScaleUp()
                 .withStabilizationWindowSeconds(0).withSelectPolicy("Max").addNewPolicy().withType("Pods").withValue(2)
                 .withPeriodSeconds(60).endPolicy().endScaleUp().withNewScaleDown().withStabilizationWindowSeconds(0)

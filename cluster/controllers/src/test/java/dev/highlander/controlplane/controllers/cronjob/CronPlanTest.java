@@ -54,7 +54,7 @@ class CronPlanTest {
     }
 
     @Test
-    void aCronJobMayForbidOrReplaceWhatStillRuns() {
+    void concurrencyPolicyForbidsOrReplacesActiveJob() {
         Job running = job(NOON, null);
         CronJob cronJob = cronJob().withNewStatus().withLastScheduleTime(NOON.toString())
                 .addToActive(Events.reference(running)).endStatus().build();
@@ -108,7 +108,7 @@ class CronPlanTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"suspended", "deleted", "no schedule", "no zone"})
-    void nothingIsDueFor(String what) {
+    void suspendedDeletedOrInvalidCronJobIsNeverDue(String what) {
         CronJobBuilder cronJob = cronJob();
         switch (what) {
             case "suspended" -> cronJob.editSpec().withSuspend(true).endSpec();
@@ -135,7 +135,7 @@ class CronPlanTest {
     }
 
     @Test
-    void aJobThatSomebodyElseMadeIsToldOfAndLeftAlone() {
+    void reportsAndIgnoresUnexpectedJob() {
         Job manual = new JobBuilder(job(NOON, null)).editMetadata().withName("by-hand").endMetadata().build();
         CronPlan plan = plan(with(cronJob().build(), "Forbid"), NOON.plusSeconds(1), manual);
         assertThat(plan.due()).isEqualTo(NOON);

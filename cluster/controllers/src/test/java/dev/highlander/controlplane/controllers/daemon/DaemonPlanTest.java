@@ -111,7 +111,7 @@ class DaemonPlanTest {
     }
 
     @Test
-    void ofSeveralPodsOnANodeTheEldestStays() {
+    void keepsOldestOfSeveralPodsOnANode() {
         run();
         String oldest = on("a");
         world.create("a");

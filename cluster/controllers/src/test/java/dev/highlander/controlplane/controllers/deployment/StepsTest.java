@@ -100,7 +100,7 @@ class StepsTest {
     }
 
     @Test
-    void replicaSetsTakeOverWhatPeopleWroteOnTheDeployment() {
+    void replicaSetsCopyUserAnnotationsOfDeployment() {
         Deployment deployment = new DeploymentBuilder(deployment(1, "a", 1, 1)).editMetadata()
                 .addToAnnotations("kubernetes.io/change-cause", "a better one")
                 .addToAnnotations("kubectl.kubernetes.io/last-applied-configuration", "{}").endMetadata().build();

@@ -101,7 +101,7 @@ class JobPlanTest {
     }
 
     @Test
-    void aNodeWhoseClockIsAheadPausesAJobNoLonger() {
+    void nodeClockAheadDoesNotExtendBackoff() {
         assertThat(plan(job(1, 1).build(), ended("a", "Failed", NOW.plusSeconds(900)).build()).again())
                 .isEqualTo(Duration.ofSeconds(10));
     }
@@ -145,7 +145,7 @@ class JobPlanTest {
     }
 
     @Test
-    void aSuspendedJobHasNoPodsAndItsTimeStandsStill() {
+    void suspendedJobHasNoPodsAndResumingRestartsItsDeadline() {
         Job job = job(1, 1).editSpec().withActiveDeadlineSeconds(60L).withSuspend(true).endSpec().withNewStatus()
                 .withStartTime("2026-01-01T11:00:00Z").endStatus().build();
         JobPlan suspended = plan(job, pod("a", "Running").build());
@@ -272,7 +272,7 @@ class JobPlanTest {
     }
 
     @Test
-    void ofTwoPodsOfOneIndexTheOneThatIsFurtherStays() {
+    void keepsRunningOverPendingPodOfSameIndex() {
         Job job = job(2, 2).editSpec().withCompletionMode("Indexed").endSpec().build();
         JobPlan plan = plan(job, indexed(pod("a", "Pending"), 0), indexed(pod("b", "Running"), 0));
         assertThat(plan.podChanges().surplus()).extracting(JobPod::uid).containsExactly("a");

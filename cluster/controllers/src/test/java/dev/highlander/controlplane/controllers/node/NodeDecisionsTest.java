@@ -70,7 +70,7 @@ class NodeDecisionsTest {
     }
 
     @Test
-    void ofASilentNodeNothingIsBelieved() {
+    void marksAllConditionsOfSilentNodeUnknown() {
         List<NodeCondition> conditions = UnknownConditions.of(node("True"), NOW);
 
         assertThat(conditions).extracting(NodeCondition::getType, NodeCondition::getStatus, NodeCondition::getReason)

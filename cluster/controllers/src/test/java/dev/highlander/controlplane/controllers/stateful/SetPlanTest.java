@@ -86,7 +86,7 @@ class SetPlanTest {
     }
 
     @Test
-    void aFailedPodIsDeletedAndMadeAnewUnderItsName() {
+    void recreatesFailedPodUnderItsName() {
         run();
         world.fail(1);
         assertThat(world.turn()).containsExactly("delete 1");
@@ -122,7 +122,7 @@ class SetPlanTest {
     }
 
     @Test
-    void nobodyReplacesPodsThatOnlyGoWhenTheyAreDeleted() {
+    void onDeleteStrategyUpdatesOnlyDeletedPods() {
         run();
         world.with(old -> old.editSpec().withNewUpdateStrategy().withType("OnDelete").endUpdateStrategy().endSpec())
                 .image("2");
@@ -133,7 +133,7 @@ class SetPlanTest {
     }
 
     @Test
-    void aBrokenUpdateIsMendedByTheNextOneWithoutTakingMorePods() {
+    void nextUpdateReplacesBrokenPodFirst() {
         world.parallel();
         run();
         world.image("broken");

@@ -130,7 +130,7 @@ class SimulatedFleetTest {
     }
 
     @Test
-    void aNodeThatIsToldSoFallsSilentAndOneThatIsDeletedStaysAway() {
+    void annotatedNodeStopsHeartbeatsAndDeletedNodeStaysDeleted() {
         create("mute", pod -> pod);
         awaitPod("mute", pod -> main(pod).getReady());
         client.nodes().withName("simulated-0").edit(node -> new NodeBuilder(node).editMetadata()

@@ -50,7 +50,7 @@ class LogsTest {
     }
 
     @Test
-    void aLongLineComesBackWhole() throws Exception {
+    void reassemblesLongLineFromPartialRecords() throws Exception {
         String line = IntStream.range(0, 10_000).mapToObj(Integer::toString).collect(Collectors.joining());
         write(line + "\nshort\n", false, START);
         assertThat(Files.readString(LogFiles.path(directory, 0))).contains(" stdout P ");

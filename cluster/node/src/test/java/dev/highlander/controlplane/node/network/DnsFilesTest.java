@@ -50,7 +50,7 @@ class DnsFilesTest {
     }
 
     @Test
-    void onlyWhatDiffersIsShown() throws Exception {
+    void writesOnlyFilesThatDifferFromTheHosts() throws Exception {
         Path etc = Files.createDirectory(directory.resolve("etc"));
         Files.writeString(etc.resolve("resolv.conf"), MACHINE);
         Files.writeString(etc.resolve("hosts"), "127.0.0.1 localhost\n");

@@ -227,7 +227,7 @@ class PodPlanTest {
     }
 
     @Test
-    void aSidecarComesBackWhateverThePolicyAndIsNoReasonToStopOthers() {
+    void sidecarRestartsDespitePolicyNeverAndStopsNoContainer() {
         PodPlan plan = world.policy("Never").sidecar("side").exited("side", 0, 0, 0, NOW).running("main", 0).decide();
         assertThat(World.starts(plan)).containsExactly("side#1/1");
         assertThat(World.stops(plan)).isEmpty();

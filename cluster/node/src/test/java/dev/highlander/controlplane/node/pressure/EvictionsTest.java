@@ -60,7 +60,7 @@ class EvictionsTest {
     }
 
     @Test
-    void underPressureOnlyThoseAreLetInWhoDoNotAddToIt() {
+    void admissionUnderPressureDependsOnQosAndSignal() {
         Pod greedy = new PodBuilder(use("p", 0, "0", 0).pod()).withNewStatus().withQosClass("BestEffort").endStatus()
                 .build();
         Pod modest = new PodBuilder(greedy).withNewStatus().withQosClass("Burstable").endStatus().build();

@@ -109,7 +109,7 @@ public abstract class RuntimeContract {
     }
 
     @Test
-    void stoppingWhatDoesNotRunDoesNothing() throws Exception {
+    void stoppingUnknownContainerIsNoOp() throws Exception {
         runtime.terminate(attempt(3));
         runtime.kill(attempt(3));
         assertThat(runtime.awaitExit(attempt(3), Duration.ZERO)).isTrue();

@@ -210,7 +210,7 @@ class VolumesTest {
     }
 
     @Test
-    void aHostPathMustBeWhatItIsSaidToBe() throws Exception {
+    void validatesHostPathType() throws Exception {
         Path file = Files.createFile(root.resolve("file"));
         assertThatThrownBy(() -> prepare(host(file, "Directory"))).hasMessageContaining("is not a Directory");
         assertThatThrownBy(() -> prepare(host(root.resolve("none"), ""))).hasMessageContaining("does not exist");

@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 /** Incrementally maintained totals equal a full recount. */
 class ClusterPropertiesTest {
     @Property(seed = "1", tries = 200)
-    void keptSumsAreWhatCountingAnewGives(@ForAll long seed) {
+    void incrementalSumsEqualRecomputedOnes(@ForAll long seed) {
         Random random = new Random(seed);
         Cluster cluster = new Cluster();
         Map<String, PodFacts> pods = new HashMap<>();

@@ -35,7 +35,7 @@ class RulesAgainstDefinitionsTest {
     private final Cluster cluster = new Cluster();
 
     @Property(seed = "1", tries = 1000)
-    void tallyingGivesWhatLookingAtEveryPodGives(@ForAll long seed) {
+    void filtersAgreeWithBruteForceDefinitions(@ForAll long seed) {
         Random random = new Random(seed);
         nodes.clear();
         standing.clear();

@@ -82,7 +82,7 @@ class BatchPlanTest {
     }
 
     @Test
-    void aLogThatKeptWhatCannotBeIsNotBelieved() {
+    void rejectsLoggedBatchThatConflictsWithState() {
         Batch batch = Objects.requireNonNull(plan(create(B)).batch());
         Root taken = root.after(root.event(B, document("theirs")));
 

@@ -131,7 +131,7 @@ class RestartTest {
     }
 
     @Test
-    void aServerThatWasAwayForTooLongBeginsAnewAndTellsItsWatches() throws Exception {
+    void laggingServerReloadsSnapshotAndEndsItsWatches() throws Exception {
         Store first = open(SMALL);
         try (FaultProxy proxy = new FaultProxy(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()))) {
@@ -154,7 +154,7 @@ class RestartTest {
     }
 
     @Test
-    void whenTheDatabaseHasLostChangesNoRevisionIsGivenTwiceAndEverybodyReadsAnew() throws Exception {
+    void lostChangesEndWatchesAndReuseNoRevision() throws Exception {
         Store one = open(StoreOptions.defaults());
         Store other = open(StoreOptions.defaults());
         write(one, "n", 8);
@@ -177,7 +177,7 @@ class RestartTest {
     }
 
     @Test
-    void aChangeUnderWayWhenTheDatabaseLosesOthersIsDecidedAnew() throws Exception {
+    void changeInFlightIsRetriedAfterDatabaseLosesChanges() throws Exception {
         Store store = server.open(database, config -> config.pollInterval(Duration.ofMinutes(1)),
                 StoreOptions.defaults());
         opened.add(store);
@@ -248,7 +248,7 @@ class RestartTest {
     }
 
     @Test
-    void aServerWhoseLastChangeTheLogHasForgottenStartsAsEver(@TempDir Path folder) throws Exception {
+    void serverStartsAfterItsLastChangeWasCompacted(@TempDir Path folder) throws Exception {
         Path memory = folder.resolve("seen");
         PostgresStore.open(server.config(database).build(), memory, StoreOptions.defaults()).close();
         Store other = open(SMALL);

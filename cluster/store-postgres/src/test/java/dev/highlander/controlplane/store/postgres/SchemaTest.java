@@ -47,7 +47,7 @@ class SchemaTest {
     }
 
     @Test
-    void aRoleThatMayNotCreateTablesUsesThoseThatAreThereAndAnotherIsToldWhatIsMissing() throws Exception {
+    void unprivilegedRoleUsesExistingTablesOrGetsMissingGrantsNamed() throws Exception {
         String database = server.database();
         server.execute(database, "create role clerk login password 'open-sesame'");
         PostgresStoreConfig config = server.config(database).properties(Map.of("user", "clerk")).password("open-sesame")

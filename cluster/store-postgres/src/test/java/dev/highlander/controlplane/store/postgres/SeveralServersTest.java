@@ -134,7 +134,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newsThatNobodyTellsAreFoundNevertheless(boolean redis) throws Exception {
+    void pollingFindsChangesWithoutNotification(boolean redis) throws Exception {
         Store one = open(redis);
         Store deaf = Server.shared().open(database,
                 config -> (redis ? config : config.events(RedisServer.shared().uri()))

@@ -33,7 +33,7 @@ class SnapshotOfLostChangesTest {
     }
 
     @Test
-    void itIsNotBegun() throws SQLException {
+    void snapshotOfLostChangesIsNotStarted() throws SQLException {
         Position ahead = lastPosition();
         loseTheLastChange();
 
@@ -42,7 +42,7 @@ class SnapshotOfLostChangesTest {
     }
 
     @Test
-    void itIsNotFinished() throws SQLException {
+    void snapshotIsAbandonedWhenChangesAreLost() throws SQLException {
         assertThat(begin(lastPosition())).isEmpty();
         loseTheLastChange();
 

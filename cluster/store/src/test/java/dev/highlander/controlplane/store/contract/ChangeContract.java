@@ -84,7 +84,7 @@ public abstract class ChangeContract extends StoreContract {
     }
 
     @Test
-    void aChangeOfWhatWasReadTooLongAgoIsRefused() throws Exception {
+    void rejectsChangeWithStaleRevision() throws Exception {
         Store store = open();
         Event first = add(store, KEY);
         Event second = commit(store, Change.update(KEY, first.revision(), document("new")));
@@ -97,7 +97,7 @@ public abstract class ChangeContract extends StoreContract {
     }
 
     @Test
-    void aChangeOfWhatIsGoneIsRefusedAndShowsNothing() throws Exception {
+    void changeOfDeletedKeyConflictsWithoutEntry() throws Exception {
         Store store = open();
         Event created = add(store, KEY);
         commit(store, Change.delete(KEY, created.revision()));
@@ -108,7 +108,7 @@ public abstract class ChangeContract extends StoreContract {
     }
 
     @Test
-    void aKeyThatComesBackIsCreatedAnew() throws Exception {
+    void recreatedKeyGetsNewCreationRevision() throws Exception {
         Store store = open();
         Event first = add(store, KEY);
         commit(store, Change.delete(KEY, first.revision()));
@@ -120,7 +120,7 @@ public abstract class ChangeContract extends StoreContract {
     }
 
     @Test
-    void aDeletionMustSayWhatItDeletes() {
+    void deletionRequiresExpectedRevision() {
         assertThatThrownBy(() -> new Change(KEY, Change.create(KEY, document("a")).expected(), null))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("configmaps/default/a");
@@ -195,7 +195,7 @@ public abstract class ChangeContract extends StoreContract {
     }
 
     @Test
-    void statisticsCountWhatHappened() throws Exception {
+    void statisticsCountCommitsConflictsAndEntries() throws Exception {
         Store store = open();
         add(store, KEY);
         add(store, key("default", "b"));

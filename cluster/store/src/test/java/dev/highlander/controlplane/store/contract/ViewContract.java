@@ -109,7 +109,7 @@ public abstract class ViewContract extends StoreContract {
     }
 
     @Test
-    void pagesOfAnOldRevisionDoNotSeeWhatCameLater() throws Exception {
+    void pagesOfOldRevisionOmitLaterWrites() throws Exception {
         Store store = open();
         for (int i = 0; i < 100; i++) {
             add(store, key("default", String.format(Locale.ROOT, "n%03d", i * 2)));

@@ -60,7 +60,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void aLimitCutsWhatIsReturnedAndThePositionStaysBehindIt() throws Exception {
+    void pollLimitAdvancesPositionOnlyPastReturnedEvents() throws Exception {
         Store store = open();
         for (int i = 1; i <= 5; i++) {
             add(store, key("default", "n" + i));
@@ -118,7 +118,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void aSleepingReaderMissesNothingWhenWhatDoesNotConcernItIsForgotten() throws Exception {
+    void filteredWatchSurvivesCompactionOfUnrelatedEvents() throws Exception {
         Store store = open(StoreOptions.defaults().keeping(50, Long.MAX_VALUE, Duration.ofHours(1)));
         try (Watch watch = store.watch(ALL, Revision.ZERO, event -> event.key().name().equals("mine"))) {
             CompletableFuture<List<Event>> seen = new CompletableFuture<>();
@@ -215,7 +215,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void anInterruptedReaderIsTold() throws Exception {
+    void interruptedPollThrows() throws Exception {
         Store store = open();
         try (Watch watch = store.watch(ALL, Revision.ZERO)) {
             CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
@@ -236,7 +236,7 @@ public abstract class WatchContract extends StoreContract {
     }
 
     @Test
-    void aWatchThatHasFallenBehindIsToldSoAndTheOthersAreNot() throws Exception {
+    void compactionFailsOnlyWatchesThatFellBehind() throws Exception {
         Store store = open(StoreOptions.defaults().keeping(16, 1 << 20, Duration.ofDays(1)));
         try (Watch slow = store.watch(ALL, Revision.ZERO);
                 Watch quick = store.watch(ALL, Revision.ZERO);

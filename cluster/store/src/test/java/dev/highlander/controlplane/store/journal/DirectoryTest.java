@@ -115,7 +115,7 @@ class DirectoryTest {
     }
 
     @Test
-    void nobodyElseMayLookIntoTheDirectory() throws Exception {
+    void onlyOwnerCanAccessDirectory() throws Exception {
         Path directory = folder.resolve("store");
         JournalStore.open(directory, StoreOptions.defaults()).close();
 

@@ -77,7 +77,7 @@ class FailingDiskTest {
     }
 
     @Test
-    void whereverWritingAndReopeningFailExactlyWhatWasAcknowledgedIsFoundAgain() throws Exception {
+    void recoversExactlyAcknowledgedWritesAfterAnyDiskFailure() throws Exception {
         for (int failing = 0; failing < 100; failing++) {
             FaultyVolume disk = new FaultyVolume();
             List<String> acknowledged = new ArrayList<>();

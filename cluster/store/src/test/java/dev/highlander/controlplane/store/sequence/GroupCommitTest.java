@@ -162,7 +162,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whenALogBreaksEverybodyWhoWaitsIsTold() throws Exception {
+    void logFailureFailsAllPendingCommits() throws Exception {
         CompletableFuture<Outcome> first = create("a");
         log.arrived.acquire();
         CompletableFuture<Outcome> second = create("b");

@@ -68,7 +68,7 @@ class TimelineTest {
     }
 
     @Test
-    void afterARestartEveryOpenWatchIsToldAndNothingOlderIsKept() throws Exception {
+    void restartEndsOpenWatchesAndDropsHistory() throws Exception {
         Event first = put(key("default", "a"));
         try (Watch busy = timeline.watch(Range.collection("configmaps"), first.revision(), _ -> true);
                 Watch quiet = timeline.watch(Range.collection("secrets"), first.revision(), _ -> true)) {

@@ -47,7 +47,7 @@ class EntryTreeTest {
     }
 
     @Property(seed = "1", tries = 150)
-    void itAgreesWithASortedMapAndOldTreesStayAsTheyWere(@ForAll("steps") List<Step> steps) {
+    void matchesSortedMapAndLeavesOldTreesUnchanged(@ForAll("steps") List<Step> steps) {
         EntryTree tree = EntryTree.EMPTY;
         TreeMap<Key, Entry> model = new TreeMap<>();
         List<EntryTree> trees = new ArrayList<>();
@@ -167,7 +167,7 @@ class EntryTreeTest {
     }
 
     @Test
-    void aTreeIsNotBuiltFromWhatIsNotSorted() {
+    void rejectsUnsortedEntries() {
         List<Entry> entries = List.of(entry(new Key("c", "n", "b"), 1), entry(new Key("c", "n", "a"), 1));
 
         assertThatThrownBy(() -> EntryTree.of(entries.iterator()))

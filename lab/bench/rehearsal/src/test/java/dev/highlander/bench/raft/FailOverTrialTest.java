@@ -42,7 +42,7 @@ class FailOverTrialTest {
     }
 
     @Test
-    void whereNobodyCameToLeadTheKilledOneDidNotEither() {
+    void noNewLeaderGivesNoMeasurement() {
         assertThat(judge(place(200, "FOLLOWER", false, 3))).isEmpty();
         assertThat(judge()).isEmpty();
     }

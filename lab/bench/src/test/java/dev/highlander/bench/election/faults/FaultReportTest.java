@@ -58,7 +58,7 @@ class FaultReportTest {
     }
 
     @Test
-    void theTableTellsWhatWasFoundAndWhatWasNotRun() {
+    void tableShowsFindingsAndSkippedFaults() {
         FaultReport report = report(row(Fault.KILL, true, run(0, 2, 0, true, 1_234)),
                 new FaultRow(Fault.STOP, "postgres", true, List.of(), "no postgres on the PATH"));
         assertThat(report.isClean()).isTrue();

@@ -47,7 +47,7 @@ class GapTrialTest {
     }
 
     @Test
-    void whereNobodyTakesOverThereIsNothingToMeasure() {
+    void noTakeoverGivesNoMeasurement() {
         assertThat(judge(effect(90, "a", 1), effect(110, "a", 1))).isEqualTo(GapRun.NOT_TAKEN_OVER);
         assertThat(judge()).isEqualTo(GapRun.NOT_TAKEN_OVER);
     }

@@ -33,7 +33,7 @@ class PeerLibraryTest {
     }
 
     @Test
-    void aPeerThatIsNotThereIsToldWithTheWayToGetIt(@TempDir Path folder) {
+    void missingPeerIsReportedWithBuildCommand(@TempDir Path folder) {
         assertThatThrownBy(() -> PeerLibrary.SHEDLOCK.find(folder)).isInstanceOf(NotAvailableException.class)
                 .hasMessageContaining("shedlock-provider-jdbc-").hasMessageContaining("mvn package");
         assertThatThrownBy(() -> PeerLibrary.SHEDLOCK.find(null)).isInstanceOf(NotAvailableException.class);

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreMeterTest {
     @Test
-    void redisTellsItsCommands() {
+    void parsesRedisCommandStats() {
         assertThat(StoreMeter.OfRedis.parse("""
                 # Commandstats
                 cmdstat_evalsha:calls=10,usec=204,usec_per_call=20.40,rejected_calls=0,failed_calls=0
@@ -16,7 +16,7 @@ class StoreMeterTest {
     }
 
     @Test
-    void kubernetesTellsItsRequests() {
+    void parsesKubernetesRequestMetrics() {
         assertThat(StoreMeter.OfKubernetes.parse("""
                 # TYPE apiserver_request_total counter
                 apiserver_request_total{code="200",resource="leases",verb="GET"} 12

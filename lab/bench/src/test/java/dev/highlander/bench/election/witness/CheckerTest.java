@@ -134,7 +134,7 @@ class CheckerTest {
     }
 
     @Test
-    void aLongHistoryIsReadWhole() {
+    void countsEveryEffectOfLongHistory() {
         for (int i = 0; i <= 10_000; i++) {
             effect(i, A, 1, true);
         }

@@ -54,7 +54,7 @@ class WitnessTest {
     @CsvSource(delimiter = '|', value = {"hello | expected effect, raise, last or history",
         "effect L a#1 1 | expected 5 words, found 4", "effect L a 1 1 | expected name#token",
         "effect L a#1 one 1 | one", "effect L a#1 -1 1 | expected 0 or more", "history L x | x", "history L -1 | -1"})
-    void nonsenseIsAnsweredByWhatWasExpected(String line, String said) {
+    void invalidRequestGetsErrorWithExpectedForm(String line, String said) {
         assertThat(new Witness(true).answer(line, 0)).startsWith("error").contains(said).doesNotContain("\n");
     }
 

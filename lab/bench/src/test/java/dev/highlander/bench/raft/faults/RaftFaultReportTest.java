@@ -61,7 +61,7 @@ class RaftFaultReportTest {
     }
 
     @Test
-    void theTableTellsWhatWasFoundAndWhatWasNotRun() {
+    void tableShowsFindingsAndSkippedFaults() {
         RaftFaultReport report = report(row(RaftFault.KILL_LEADER, run(1_234, 567, true, true)),
                 notRun(RaftFault.SLOW_DISK, "no disk"));
         assertThat(report.isClean()).isTrue();

@@ -103,7 +103,7 @@ class AdmissionTest {
     }
 
     @Test
-    void aLeaderThatMayHaveBeenReplacedIsNotBelievedAlone() {
+    void doesNotTrustPossiblyDeposedLeaderAlone() {
         GroupReport old = part(4, "b", Set.of("b", "c", "d"), Set.of(), 18);
 
         assertThat(decide("a", TOGETHER, Map.of("b", old, "c", GONE, "d", GONE)))

@@ -46,7 +46,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void nobodyIsTakenOutWhereThoseLeftCouldNotAgree() {
+    void removesNoMemberWithoutQuorum() {
         // Two of five are alive, so there is no quorum.
         assertThat(rules.next(List.of(present("a"), present("b"), gone("c", NEVER, NEVER), gone("d", NEVER, NEVER),
                 gone("e", NEVER, NEVER)))).isEmpty();
@@ -56,7 +56,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void anAnswerWithoutTheLeaderOrWithoutHalfOfTheVotersIsNotBelieved() {
+    void distrustsDiscoveryWithoutLeaderOrHalfOfVoters() {
         List<String> voters = List.of("a", "b", "c");
 
         assertThat(MembershipRules.believable(Set.of("a", "b"), "a", voters)).isTrue();
@@ -66,7 +66,7 @@ class MembershipRulesTest {
     }
 
     @Test
-    void anAnswerThatCannotBeBelievedBeginsTheGraceAnew() {
+    void untrustedDiscoveryResultRestartsGracePeriod() {
         Absences absences = new Absences();
         absences.answered(Set.of("a", "b"), List.of("a", "b", "c"), 0);
         assertThat(absences.of("c", 10)).isEqualTo(Duration.ofNanos(10));
@@ -83,7 +83,7 @@ class MembershipRulesTest {
      * member must never be removed, and no change may cost the group its quorum.
      */
     @Test
-    void noBlipOfDiscoveryTakesOutWhoLivesOrAMajority() {
+    void discoveryGlitchesNeverRemoveLiveMemberOrMajority() {
         int removed = 0;
         for (long seed = 0; seed < 300; seed++) {
             removed += new Day(seed).pass();

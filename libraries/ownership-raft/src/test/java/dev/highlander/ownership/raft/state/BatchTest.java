@@ -14,7 +14,7 @@ class BatchTest {
             new Command.Put("a", "2", Command.Condition.ABSENT), new Command.Remove("b", Command.Condition.NONE));
 
     @Test
-    void itIsReadAsWrittenFromVersionTwoOn() {
+    void batchRoundTripsFromVersionTwo() {
         byte[] batch = CommandCodec.encodeAll(WRITES, 2);
 
         assertThat(CommandCodec.entry(CommandCodec.logged(7, 8, batch), 2))

@@ -8,7 +8,7 @@ class GroupClockTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void itCountsFromWhatItHasCarriedOutNotFromWhenThatWasStamped() {
+    void countsFromApplyTimeNotStampTime() {
         GroupClock clock = new GroupClock(100 * SECOND);
         clock.carriedOut(new Stamp(1, 1, 7 * SECOND, 0), false, 103 * SECOND);
 

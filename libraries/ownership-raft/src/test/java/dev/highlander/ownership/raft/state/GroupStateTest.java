@@ -85,7 +85,7 @@ class GroupStateTest {
     }
 
     @Test
-    void aListIsInOrderAndHasOnlyWhatBeginsSo() {
+    void listsKeysWithPrefixInOrder() {
         for (String key : List.of("b/2", "a", "b/1", "c", "b")) {
             write(put(key, key, Command.Condition.NONE));
         }
@@ -94,7 +94,7 @@ class GroupStateTest {
     }
 
     @Test
-    void aSnapshotIsTheWholeState() {
+    void snapshotRestoresCompleteState() {
         one(3, 0, acquire(ANN));
         one(3, 1, new LeaseRequest.Acquire(LeaseName.of("other"), BOB, TTL));
         one(3, 2, new LeaseRequest.Release(LeaseName.of("other"), BOB, new Epoch(3), "cid", Duration.ofSeconds(5)));
@@ -133,7 +133,7 @@ class GroupStateTest {
     }
 
     @Test
-    void damageAndNewerVersionsAreTold() {
+    void rejectsDamagedAndNewerCommands() {
         byte[] command = CommandCodec.encode(put("k", "v", Command.Condition.NONE));
         assertThatThrownBy(() -> CommandCodec.decode(Arrays.copyOf(command, command.length - 1)))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("ends too early");
@@ -186,7 +186,7 @@ class GroupStateTest {
     }
 
     @Test
-    void aCommandOfANewerVersionIsReadByWhoKnowsItAndRefusedByOthers() {
+    void onlyNodesThatKnowAVersionDecodeItsCommands() {
         Command put = put("k", "v", Command.Condition.NONE);
         byte[] command = CommandCodec.encode(put, 2);
         assertThat(CommandCodec.version(command)).isEqualTo(2);

@@ -142,7 +142,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void refusalsAreToldOfOnceAMinute() throws Exception {
+    void logsRefusalsOncePerMinute() throws Exception {
         TlsFiles foreign = other.files(folder.resolve("foreign"), "stranger");
         TestAuthority.write(foreign.ca(), authority.certificate());
         GrpcTlsConfig stranger = new NodeTls(foreign, time).channels();
@@ -221,7 +221,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void halfWrittenFilesLeaveWhatWasThereAndAreToldOfOnce() throws Exception {
+    void keepsCertificateAndLogsOnceWhileFilesAreHalfWritten() throws Exception {
         NodeTls peer = peer("peer");
         X509Certificate before = node.certificate();
         TlsFiles next = authority.files(folder.resolve("next"), "node");
@@ -248,7 +248,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void filesThatAreAwayForAWhileLeaveWhatWasThere() throws Exception {
+    void keepsCertificateWhileFilesAreMissing() throws Exception {
         X509Certificate before = node.certificate();
         Files.delete(files.ca());
         time.pass(Duration.ofSeconds(1));

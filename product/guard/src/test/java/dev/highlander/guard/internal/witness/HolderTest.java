@@ -39,7 +39,7 @@ class HolderTest {
     HolderTest() throws IOException {}
 
     @Test
-    void itNeedsBothOfTwoWitnessesAndTwoOfThree() throws IOException {
+    void needsBothOfTwoWitnessesAndTwoOfThree() throws IOException {
         write(A, B);
         assertThat(extendsWith(A)).isFalse();
         assertThat(extendsWith(A, B)).isTrue();
@@ -61,7 +61,7 @@ class HolderTest {
     }
 
     @Test
-    void nobodyHelpsWhileTheLeaseMayListNobody() throws IOException {
+    void witnessesCannotExtendWhileLeaseMayListNone() throws IOException {
         write();
         propose(A);
         assertThat(extendsWith(A)).isFalse();
@@ -122,7 +122,7 @@ class HolderTest {
     }
 
     @Test
-    void itReclaimsAnOlderOrLostRecordButNeverASuccessors() throws IOException {
+    void reclaimsOlderOrLostRecordButNeverASuccessors() throws IOException {
         write(A);
 
         assertThat(List.of(held(4, 1), restored(held(5, 1)), LeaseRecord.placeholder(9, LEASE, Instant.EPOCH)))
@@ -133,7 +133,7 @@ class HolderTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itCountsAsRunningForOneLeaseFromBeforeItsLastSuccessfulRequest(boolean vouched) throws IOException {
+    void countsAsRunningForOneLeaseFromBeforeLastSuccessfulRequest(boolean vouched) throws IOException {
         time.pass(LEASE);
         write(A);
         Duration half = LEASE.dividedBy(2);

@@ -35,7 +35,7 @@ class PromisesTest {
     }
 
     @Test
-    void itClearsNobodyForOneLeaseAfterEachVouchAndThenVouchesOnlyForALaterVersion() {
+    void refusesClearanceForOneLeaseAfterVouchThenVouchesOnlyForLaterVersion() {
         for (int i = 0; i < 2; i++) {
             assertThat(ask(Kind.VOUCH, 10)).contains(true);
             time.pass(LEASE.minusNanos(1));
@@ -69,7 +69,7 @@ class PromisesTest {
     }
 
     @Test
-    void itClearsNoOtherClaimNoRestoredVersionAndForNoOtherWitness() {
+    void refusesClearanceForOtherClaimRestoredVersionOrOtherWitness() {
         assertThat(ask(Kind.CLEAR, "key-4", A.place(), A.id(), 10)).isEmpty();
         assertThat(ask(Kind.CLEAR, 9)).isEmpty();
         assertThat(ask(Kind.CLEAR, "key-5", B.place(), A.id(), 10)).isEmpty();
@@ -83,7 +83,7 @@ class PromisesTest {
 
     @ParameterizedTest
     @MethodSource("deposing")
-    void itDoesNotVouchForAHolderThatHasLostItsLease(LeaseRecord next) {
+    void doesNotVouchForHolderThatLostItsLease(LeaseRecord next) {
         observe(next);
 
         assertThat(ask(Kind.VOUCH, 10).orElse(false)).isFalse();
@@ -99,14 +99,14 @@ class PromisesTest {
     }
 
     @Test
-    void itFollowsASuccessorWhoseClockIsBehind() {
+    void vouchesForSuccessorWhoseClockIsBehind() {
         observe(held(6, 9, A));
 
         assertThat(ask(Kind.VOUCH, "key-6", A.place(), A.id(), 9)).contains(true);
     }
 
     @Test
-    void itVetoesASnapshotUntilTheLaterHolderHasBeenSilentForOneLease() {
+    void vetoesSnapshotUntilLaterHolderIsSilentForOneLease() {
         assertThat(check(5, 10)).contains(true);
         assertThat(check(5, 9)).contains(false);
         assertThat(check(4, 11)).contains(false);

@@ -120,7 +120,7 @@ class FencingPoliciesTest {
     }
 
     @Test
-    void theyRefuseAStaleEpochAsTheBuiltInStepDoes() throws Exception {
+    void policiesRejectStaleEpochLikeBuiltInAdmission() throws Exception {
         install();
         String fenced = " is stale: tenant 'a' is fenced at epoch 8 by ConfigMap highlander-fence-a";
         both(true, map("first", "5", "a"), "k8-highlander", "");

@@ -32,7 +32,7 @@ class PolicyStatusTest {
     }
 
     @Test
-    void everythingInMetadataIsKnown() {
+    void metadataFieldsCauseNoTypeWarnings() {
         assertThat(warnings("deployments, statefulsets", "{expression: 'object.metadata.namespace != \"x\" && "
                 + "has(object.metadata.labels) && \"app\" in object.metadata.labels && "
                 + "object.spec.template.spec.containers.all(c, c.image != \"\")'}")).isEmpty();

@@ -39,7 +39,7 @@ class BuiltInKindsTest {
     }
 
     @Test
-    void aPodIsWhatDiscoverySaysOfIt() {
+    void podKindMatchesDiscovery() {
         Kind pod = find("v1", "pods");
         assertThat(pod.names().kind()).isEqualTo("Pod");
         assertThat(pod.names().shortNames()).containsExactly("po");

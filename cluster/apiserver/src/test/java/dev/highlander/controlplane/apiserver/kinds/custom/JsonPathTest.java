@@ -26,7 +26,7 @@ class JsonPathTest {
         ".a.list[?(@.v>1)].n | [\"y\"]", ".a.list[?(@.v)].n | [\"x\",\"y\"]", ".a['b.c'] | [1]",
         ".a.list[?(@.n!='x')].n | [\"y\",\"z\"]", ".a.b\\.c | [1]", "..v | [1,2]", ".none.at.all | []",
         "$.a.list[5] | []", ".metadata.labels.k8s\\.io/name | [\"v\"]"})
-    void pathsFindWhatTheySay(String path, String expected) {
+    void findsValuesByPath(String path, String expected) {
         assertThat(JsonPath.parse(path).find(DOCUMENT)).map(JsonNode::toString)
                 .isEqualTo(Recordings.parse(expected).valueStream().map(JsonNode::toString).toList());
     }

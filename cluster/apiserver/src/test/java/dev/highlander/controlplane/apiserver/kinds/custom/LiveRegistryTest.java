@@ -25,7 +25,7 @@ class LiveRegistryTest {
     }
 
     @Test
-    void kindsComeAndGoAndASnapshotKeepsWhatItHad() {
+    void snapshotIsUnaffectedByLaterChangesOfKinds() {
         LiveRegistry registry = new LiveRegistry(kinds("built.in", "olds", "v1"));
         Registry.Snapshot before = registry.snapshot();
         registry.put("news.x.io", kinds("x.io", "news", "v1beta1", "v2", "v1", "odd", "v1alpha3"));

@@ -153,7 +153,7 @@ class RecordedCustomResourcesTest {
     }
 
     @Test
-    void strictDecodingRefusesWhatWouldBePruned() {
+    void strictDecodingRejectsUnknownFields() {
         assertThatThrownBy(() -> DECODER.convert(body(15), FieldValidation.STRICT))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("strict decoding error: unknown field \"spec.nonsense\"");

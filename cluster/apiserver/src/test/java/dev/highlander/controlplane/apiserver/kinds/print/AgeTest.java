@@ -16,7 +16,7 @@ class AgeTest {
         "PT9M59S,9m59s", "PT10M59S,10m", "PT179M,179m", "PT3H,3h", "PT3H5M,3h5m", "PT7H59M,7h59m", "PT8H30M,8h",
         "PT47H,47h", "PT48H,2d", "PT52H,2d4h", "P7DT23H,7d23h", "P8D,8d", "P45D,45d", "P729D,729d", "P730D,2y",
         "P740D,2y10d", "P2920D,8y", "P4000D,10y"})
-    void durationsAreToldAsKubectlTellsThem(Duration duration, String text) {
+    void formatsDurationsLikeKubectl(Duration duration, String text) {
         assertThat(Age.human(duration)).isEqualTo(text);
     }
 

@@ -126,7 +126,7 @@ class PrintersTest {
     }
 
     @Test
-    void autoscalersShowWhatTheySeeAndWant() {
+    void autoscalersShowCurrentAndTargetMetrics() {
         assertThat(cells("autoscaling/v2", "horizontalpodautoscalers",
                 "'spec':{'scaleTargetRef':{'kind':'Deployment','name':'d'},"
                         + "'minReplicas':1,'maxReplicas':3,'metrics':[{'type':'Resource','resource':{'name':'cpu','target':"

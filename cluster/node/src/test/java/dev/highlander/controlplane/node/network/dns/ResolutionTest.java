@@ -79,7 +79,7 @@ class ResolutionTest {
     }
 
     @Test
-    void anAliasIsAnsweredWithWhatItLeadsTo() throws Exception {
+    void resolvesAliasToItsTarget() throws Exception {
         assertThat(ask("out.default.svc.cluster.local", Type.A)).containsExactly("web.default.svc.cluster.local.",
                 "10.96.1.2");
     }
@@ -95,12 +95,12 @@ class ResolutionTest {
     }
 
     @Test
-    void othersAreAskedOfTheMachinesServersAndTheirSilenceIsTold() throws Exception {
+    void returnsServfailWhenUpstreamIsSilent() throws Exception {
         assertThat(message("example.com", Type.A).getRcode()).isEqualTo(Rcode.SERVFAIL);
     }
 
     @Test
-    void itSaysForWhichClusterItAnswers() {
+    void reportsItsClusterIdentity() {
         assertThat(Questions.identityAt("127.0.0.1", cluster.port())).contains("me");
         assertThat(Questions.identityAt("127.0.0.1", machines.port())).contains("machine");
     }

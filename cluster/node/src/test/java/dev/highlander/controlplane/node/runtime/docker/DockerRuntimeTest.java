@@ -150,7 +150,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void tooMuchMemoryIsToldAsSuch() throws Exception {
+    void reportsOomKilled() throws Exception {
         runtime.start(shell(attempt(0), "dd if=/dev/zero of=/dev/null bs=200M", new Limits(32 << 20, 0, 0), List.of(),
                 Console.NONE));
         assertThat(ended().reason()).isEqualTo("OOMKilled");
@@ -224,7 +224,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void aWholeNodeRunsAPodAtAnAddressOfItsOwn() throws Exception {
+    void nodeAgentRunsPodWithItsOwnAddress() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("docker-node")) {
             KubernetesClient client = cluster.client();
             client.resource(new ServiceAccountBuilder().withNewMetadata().withName("default").withNamespace("default")
@@ -263,7 +263,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void aNewAgentAdoptsWhatRunsAndForgetsWhatNeverBegan() throws Exception {
+    void newAgentAdoptsRunningContainer() throws Exception {
         runtime.start(runsForEver(attempt(0)));
         runtime.close();
         runtime = open();
@@ -273,7 +273,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void imagesAreFetchedAsTheirPolicySaysAndFailuresAreToldAsInKubernetes() throws Exception {
+    void followsPullPolicyAndReportsKubernetesReasons() throws Exception {
         assertThat(runtime.image(attempt(0), Image.named(TestEngine.IMAGE))).isInstanceOf(ImageState.Ready.class);
         assertThat(missing("Not An Image", Image.Policy.IF_NOT_PRESENT)).isEqualTo("InvalidImageName");
         assertThat(missing("not-there", Image.Policy.NEVER)).isEqualTo("ErrImageNeverPull");
@@ -293,7 +293,7 @@ class DockerRuntimeTest extends RuntimeContract {
     }
 
     @Test
-    void aContainerRunsAsWhomItSays() throws Exception {
+    void containerRunsAsConfiguredUserAndGroup() throws Exception {
         Launch launch = shell(attempt(0), "id -u; id -g", Limits.NONE, List.of(), Console.NONE);
         runtime.start(new Launch(launch.attempt(), 0, "web", Map.of(), launch.program(), List.of(),
                 new RunAs(OptionalLong.of(1234), OptionalLong.of(2345), List.of(), true), Rights.USUAL, Limits.NONE,

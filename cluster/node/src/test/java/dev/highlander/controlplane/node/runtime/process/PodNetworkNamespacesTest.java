@@ -52,7 +52,7 @@ class PodNetworkNamespacesTest {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
+    void closeAndAssertNoNetworkRemains() throws Exception {
         for (PodUid pod : pods) {
             runtime.remove(pod);
             assertThat(NetworkNamespace.of(pod).file()).doesNotExist();
@@ -96,7 +96,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void aPodThatRunsKeepsItsNetworkWhateverTheNextAgentIsTold() throws Exception {
+    void runningPodKeepsItsNetworkWhenAgentOptionsChange() throws Exception {
         Attempt apart = serve(pod(false), "8080", "kept");
         String address = address(apart);
         PodUid unused = pod(false);

@@ -66,7 +66,7 @@ class ProcessRuntimeTest {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
+    void closeAndAssertNothingRemains() throws Exception {
         runtime.remove(pod);
         runtime.close();
         assertThat(directory.resolve("pods").resolve(pod.value())).doesNotExist();
@@ -157,7 +157,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void itsDirectoryIsItsOwnUnlessItNamesOne() throws Exception {
+    void workingDirectoryDefaultsToPodsOwn() throws Exception {
         runtime.start(launch("pwd").build());
         ended(first);
         Attempt second = new Attempt(pod, "other", 0);
@@ -225,7 +225,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void aNewRuntimeAdoptsWhatStillRuns() throws Exception {
+    void newRuntimeAdoptsRunningContainer() throws Exception {
         runtime.start(sh(
                 "echo before; while [ ! -e " + directory.resolve("go") + " ]; do sleep 0.02; done; echo after; exit 5")
                 .build());
@@ -405,7 +405,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void aBareMachineTellsWhereVolumesAre() throws Exception {
+    void exposesVolumePathsAsVariablesWithoutIsolation() throws Exception {
         restartWith(machine.with(Isolation.NONE, Cgroups.NONE));
         Path volume = Files.createDirectories(directory.resolve("volume"));
         runtime.start(sh("echo $HIGHLANDER_MOUNT_MY_DATA").mounts(List.of(new Mount("my-data", volume, "/data", false)))

@@ -34,7 +34,7 @@ class FaultSuiteTest {
     }
 
     @Test
-    void anOwnerThatIsKilledOrStandsStillIsFollowedByAnotherAndNothingIsDoneTwice() throws Exception {
+    void killedOrPausedOwnerIsReplacedWithoutDoubleEffects() throws Exception {
         FaultReport report = run(
                 new FaultOptions(List.of(Fault.KILL, Fault.STOP), 1, Duration.ofSeconds(1), true, 1),
                 store(FaultSuiteTest::redis));

@@ -63,7 +63,7 @@ class RaftFaultSuiteTest {
     }
 
     @Test
-    void aLeaderWhoseDiskHangsIsFollowedByAnother() throws Exception {
+    void leaderWithHungDiskIsReplaced() throws Exception {
         RaftFaultReport report = run(Isolation.PROXY, RaftFault.HUNG_DISK);
         RaftFaultRow row = report.rows().getFirst();
         assumeTrue(row.notRun() == null, () -> String.valueOf(row.notRun()));

@@ -101,7 +101,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void writersInsideANodeCountWhatWasAccepted() throws Exception {
+    void writeLoadCountsAcceptedWrites() throws Exception {
         group.startAll();
         RaftProcess leader = group.awaitLeader();
         WriteLoad.Figures figures = leader.load(4, Duration.ofMillis(300), 32);

@@ -89,7 +89,7 @@ class StoredLogTest {
     }
 
     @Test
-    void aMemberThatKnowsWhatItSyncedCutsOnlyBehindThat() throws IOException {
+    void truncatesOnlyAfterLastSyncedEntry() throws IOException {
         Path file = segment("log_inprogress_0", 0, 2);
         assertThat(StoredLog.read(folder, OptionalLong.of(4)).damage()).containsExactly("entries 3 to 4 are missing");
         Files.write(file, new byte[]{0, 0, 0, 0, 0, 0, 7}, StandardOpenOption.APPEND);

@@ -31,7 +31,7 @@ class StorageDrillTest {
     private final StorageDrill drill = drillAs(storage.client);
 
     @AfterEach
-    void everythingIsDeletedAndNoOtherVolumeWasReleased() {
+    void assertCleanedUpWithoutReleasingOtherVolumes() {
         try (storage) {
             assertThat(storage.client.pods().inAnyNamespace().list().getItems()).allMatch(Pod::isMarkedForDeletion);
             assertThat(storage.client.persistentVolumeClaims().inAnyNamespace().list().getItems())
@@ -66,7 +66,7 @@ class StorageDrillTest {
     }
 
     @Test
-    void nothingIsTakenFromANodeThatIsNeverCutOff() {
+    void isInconclusiveAndDetachesNothingIfNodeIsNeverCutOff() {
         reactions.clear();
         assertNotPassed("INCONCLUSIVE: waited 30s for old to be cut off");
         assertThat(storage.volumesInUse()).hasSize(2);
@@ -80,7 +80,7 @@ class StorageDrillTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Claim:", "Failover:", "Return:"})
-    void itCanBeCancelledAtEachStep(String step) {
+    void canBeCancelledAtEachStep(String step) {
         reactions.put(step, drill::cancel);
         assertNotPassed("the drill was interrupted", "Clean-up:  deleted");
     }

@@ -132,7 +132,7 @@ class PreflightTest {
     }
 
     @Test
-    void aKindTellsObjectsOfOneNameApart() {
+    void kindDistinguishesObjectsWithSameName() {
         manifests.only = Set.of("deployment/shop");
         assertThat(manifests.inject(workload("Deployment", "shop", "", "") + workload("StatefulSet", "shop", "", "")))
                 .contains("guard.deployment.shop").doesNotContain("guard.statefulset.shop");
