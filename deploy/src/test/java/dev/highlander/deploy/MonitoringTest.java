@@ -74,6 +74,7 @@ class MonitoringTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void thePrometheusOperatorKnowsEveryField() {
         try (TestCluster cluster = TestCluster.start()) {

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manifest for who has neither Helm nor Kustomize is what the chart makes. */
+@Tag("integration")
 class PlainManifestTest {
     private static final Path FILE = Path.of("kubernetes", "deployment.yaml");
     private static final String HEAD = """

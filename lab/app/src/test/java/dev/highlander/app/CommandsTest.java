@@ -18,6 +18,9 @@ import picocli.CommandLine;
 
 /** Tests the command line's output and exit codes. */
 class CommandsTest {
+    /** Building all commands takes far longer than printing a help, which changes nothing. */
+    private static final CommandLine FOR_HELP = Main.commandLine();
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -44,9 +47,11 @@ class CommandsTest {
         "shards drain --help", "shards undrain --help", "shards rebalance --help", "shards manager --help",
         "shards worker --help"})
     void everyHelpHasExamples(String line) {
-        assertThat(run(line.split(" "))).isZero();
+        FOR_HELP.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+
+        assertThat(FOR_HELP.execute(line.split(" "))).isZero();
         assertThat(out.toString()).containsPattern("Usage: +highlander").contains("Examples:", "highlander ");
-        CommandLine.ParseResult asked = Main.commandLine().parseArgs(line.split(" "));
+        CommandLine.ParseResult asked = FOR_HELP.getParseResult();
         while (asked.hasSubcommand()) {
             asked = asked.subcommand();
         }

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * workers.
  */
 @Timeout(120)
+@Tag("integration")
 class RightsTest {
     private static final Path MANIFEST = Path.of("..", "..", "deploy", "shards", "manager.yaml");
 

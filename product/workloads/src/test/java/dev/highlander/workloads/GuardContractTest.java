@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the leader does and reports for a guarded Deployment, whether it is declared or injected. The test plays the agent and the nodes. */
 @ParameterizedClass
 @EnumSource(GuardContractTest.Source.class)
+@Tag("integration")
 class GuardContractTest {
     private static final Duration LEASE = Duration.ofMinutes(1);
     private static final WorkloadKey WEB = new WorkloadKey(WorkloadKind.SERVICE, "default", "web");

@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the leader does before and around a guarded pod. No agent runs. */
+@Tag("integration")
 class GuardSetUpTest {
     private static final String RUN = "image: busybox, command: [run], args: [%s], ";
 

@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Guarded workloads with several containers or pods. The test plays kubelets and agents. */
+@Tag("integration")
 class GuardedContainersTest {
     private static final Duration LEASE = Duration.ofHours(1);
     private static final String RUN = "image: app, command: [serve], args: [web], ";

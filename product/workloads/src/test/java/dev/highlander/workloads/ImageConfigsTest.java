@@ -27,12 +27,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Guarded workloads without a command. No agent runs. */
+@Tag("integration")
 class ImageConfigsTest {
     private static final String SPEC = "image: 'registry.test/web:%s', args: [%s], guard: {}";
 

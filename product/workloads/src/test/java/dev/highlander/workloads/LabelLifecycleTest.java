@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the leader does for a labelled object through upgrades, removals and clean-ups. */
+@Tag("integration")
 class LabelLifecycleTest extends LabelFixture {
     LabelLifecycleTest() throws InterruptedException {}
 

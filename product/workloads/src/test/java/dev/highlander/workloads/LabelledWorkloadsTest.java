@@ -23,11 +23,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the label's webhooks admit, and what they make of it. */
+@Tag("integration")
 class LabelledWorkloadsTest extends LabelFixture {
     LabelledWorkloadsTest() throws InterruptedException {}
 

@@ -16,11 +16,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader's part in a loss of nodes. The test plays the agents. */
+@Tag("integration")
 class NodeLossTest {
     private static final Duration LEASE = Duration.ofHours(1);
 

@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Updates lose nothing that others have set, and remove nothing by accident. */
 @Timeout(180)
+@Tag("integration")
 class ObjectUpdatesTest {
     private static final PatchContext BY_HAND = new PatchContext.Builder().withPatchType(PatchType.STRATEGIC_MERGE)
             .withFieldManager("kubectl-edit").build();

@@ -13,11 +13,13 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code guard.prePull} of a declared workload. No agent runs, and no controller of DaemonSets. */
+@Tag("integration")
 class PrePullTest {
     private static final String SPEC = "image: 'app:%d', command: [run], args: [a], guard: {prePull: %b}";
 

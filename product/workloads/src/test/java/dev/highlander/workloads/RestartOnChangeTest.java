@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A changed ConfigMap replaces the pods that have opted in. Closing the cluster checks that no program ran twice at once. */
 @Timeout(180)
+@Tag("integration")
 class RestartOnChangeTest {
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();

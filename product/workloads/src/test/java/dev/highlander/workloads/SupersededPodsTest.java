@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No agent runs here, so the tests label the holder, and each pod's program has a name of its own. */
+@Tag("integration")
 class SupersededPodsTest {
     private static final String OLD = "web:1@sha256:" + "a".repeat(64);
     private static final String MOVED = "web:1@sha256:" + "b".repeat(64);

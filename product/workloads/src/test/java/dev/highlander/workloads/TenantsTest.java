@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Two tenants on one cluster never see each other's workloads, by whatever way they might. */
 @Timeout(120)
+@Tag("integration")
 class TenantsTest {
     private final TestCluster cluster = TestCluster.start();
     private final KubernetesClient person = cluster.client();

@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader and a guarded pod on NFS whose lease expires. The test plays the agent. */
+@Tag("integration")
 class UnfencedVolumeTest {
     private static final Duration LEASE = Duration.ofHours(1);
     private static final String SPEC = "image: db, command: [run], args: [db], guard: {leaseDuration: 1h}, template: {spec:"

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Controllers as witnesses, and the leader as a taker. The test plays the agent, with its real protocol over loopback. */
+@Tag("integration")
 class WitnessesTest {
     private static final Duration LEASE = Duration.ofMinutes(30);
     private static final Duration TOLERANCE = Duration.ofHours(10);

@@ -10,12 +10,14 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a process pod of {@code up} sees of the cluster's files, and what it can do to the operator's terminal. */
 @Timeout(180)
+@Tag("integration")
 class PodBoundaryTest {
     @TempDir
     Path folder;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("conformance")
 @DisplayName("AdmissionWebhook")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class AdmissionWebhookConformanceTest {
     private static final String REGISTRATION = "/apis/admissionregistration.k8s.io/v1/";
     private static final String MUTATING = REGISTRATION + "mutatingwebhookconfigurations";

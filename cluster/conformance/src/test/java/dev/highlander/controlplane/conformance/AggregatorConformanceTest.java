@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 /** Mirrors Kubernetes' Aggregator conformance test, with a small server in place of the sample API server. */
 @Tag("conformance")
 @DisplayName("Aggregator")
+@Tag("integration")
 class AggregatorConformanceTest {
     private static final String WARDLE = "/apis/wardle.example.com/v1alpha1";
     private static final String FLUNDERS = WARDLE + "/namespaces/default/flunders";

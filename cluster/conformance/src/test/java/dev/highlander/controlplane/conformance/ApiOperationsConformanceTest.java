@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Mirrors the Kubernetes conformance tests that exercise every API operation of a kind. */
 @Tag("conformance")
 @HighlanderTest
+@Tag("integration")
 class ApiOperationsConformanceTest {
     private static final String LABEL = "special";
     private static final String CONDITION = "{\"conditions\":[{\"type\":\"Tested\",\"status\":\"True\",\"reason\":\"E2E\","

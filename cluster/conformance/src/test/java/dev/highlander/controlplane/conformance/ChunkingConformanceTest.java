@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("Servers with support for API chunking")
 @HighlanderTest
+@Tag("integration")
 class ChunkingConformanceTest {
     private static final int COUNT = 200;
     private static final long PAGE = 17;

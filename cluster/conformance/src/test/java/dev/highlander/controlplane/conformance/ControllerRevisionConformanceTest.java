@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("ControllerRevision")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class ControllerRevisionConformanceTest {
     private final SimulatedCluster cluster;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Mirrors Kubernetes' CustomResourceConversionWebhook conformance tests. */
 @Tag("conformance")
 @DisplayName("CustomResourceConversionWebhook")
+@Tag("integration")
 class ConversionWebhookConformanceTest {
     private static final String DEFINITION = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String V1 = "/apis/convert.example.com/v1/namespaces/default/hosts";

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("conformance")
 @DisplayName("CronJob")
+@Tag("integration")
 class CronJobConformanceTest {
     private static final String NAMESPACE = "default";
     private static final Duration BOUND = Duration.ofSeconds(60);

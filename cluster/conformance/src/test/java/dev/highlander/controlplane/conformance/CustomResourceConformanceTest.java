@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("Custom resources")
 @HighlanderTest
+@Tag("integration")
 class CustomResourceConformanceTest {
     private final KubernetesClient client;
     private final PlainRequests requests;

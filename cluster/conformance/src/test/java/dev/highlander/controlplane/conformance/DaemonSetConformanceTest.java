@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Daemon set")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class DaemonSetConformanceTest {
     private final SimulatedCluster cluster;
     private TestNamespace here;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Deployment")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class DeploymentConformanceTest {
     private static final PatchContext MERGE = PatchContext.of(PatchType.JSON_MERGE);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("What a server can do")
 @HighlanderTest
+@Tag("integration")
 class DiscoveryConformanceTest {
     private static final String AGGREGATED = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     private static final String BETA = "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("DisruptionController")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class DisruptionConformanceTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("EndpointSlice")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class EndpointConformanceTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

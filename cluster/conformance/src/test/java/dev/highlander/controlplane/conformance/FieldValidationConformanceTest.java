@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("FieldValidation")
 @HighlanderTest
+@Tag("integration")
 class FieldValidationConformanceTest {
     private static final String STRICT = "&fieldValidation=Strict";
     private static final String DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments/";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Garbage collector")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class GarbageCollectorConformanceTest {
     private final SimulatedCluster cluster;
     @SuppressWarnings("NullAway.Init") // initialized during setup

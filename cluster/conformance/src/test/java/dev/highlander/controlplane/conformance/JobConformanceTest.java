@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("conformance")
 @DisplayName("Job")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class JobConformanceTest {
     private final SimulatedCluster cluster;
     private final KubernetesClient client;

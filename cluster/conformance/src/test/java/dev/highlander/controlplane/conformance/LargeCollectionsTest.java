@@ -8,11 +8,13 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests collections that are large enough to be deleted in parallel. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class LargeCollectionsTest {
 
     private static final int MANY = 200;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("LimitRange")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class LimitRangeConformanceTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

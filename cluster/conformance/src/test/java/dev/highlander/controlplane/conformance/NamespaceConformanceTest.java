@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Namespaces")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class NamespaceConformanceTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("SchedulerPreemption")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class PreemptionConformanceTest {
     private static final String NODE = SimulatedCluster.NODES.getFirst();
     private static final List<String> CLASSES = List.of("conformance-low", "conformance-middle", "conformance-high");

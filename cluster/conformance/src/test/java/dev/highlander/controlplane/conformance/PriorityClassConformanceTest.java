@@ -18,6 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("SchedulerPreemption PriorityClass endpoints")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class PriorityClassConformanceTest {
     private final KubernetesClient client;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("CustomResourcePublishOpenAPI")
 @HighlanderTest
+@Tag("integration")
 class PublishedSchemaConformanceTest {
     private static final String SCHEMA = """
             {description: Foo CRD for Testing, type: object, properties: {spec: {type: object, description: Specification of Foo,

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("ReplicaSet")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class ReplicaSetConformanceTest {
     private final SimulatedCluster cluster;
     private TestNamespace here;

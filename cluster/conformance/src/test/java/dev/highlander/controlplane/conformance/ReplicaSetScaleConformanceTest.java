@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("ReplicaSet Replicaset")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class ReplicaSetScaleConformanceTest {
     private final SimulatedCluster cluster;
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("ReplicationController")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class ReplicationControllerConformanceTest {
     private final SimulatedCluster cluster;
     private TestNamespace here;

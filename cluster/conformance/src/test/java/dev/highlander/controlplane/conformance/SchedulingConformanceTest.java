@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("SchedulerPredicates")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class SchedulingConformanceTest {
     private static final String NODE = SimulatedCluster.NODES.getLast();
     private static final String LABEL = "conformance.test/chosen";

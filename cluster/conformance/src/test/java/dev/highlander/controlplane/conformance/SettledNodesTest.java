@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares our controllers with Kubernetes' when a node stops sending heartbeats for 65 s and then returns. */
+@Tag("integration")
 class SettledNodesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SILENT = "node-c";

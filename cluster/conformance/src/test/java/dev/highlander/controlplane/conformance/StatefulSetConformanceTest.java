@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("StatefulSet")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class StatefulSetConformanceTest {
     private static final String BASIC = "Basic StatefulSet functionality ";
     private static final String GATE = "example.com/healthy";

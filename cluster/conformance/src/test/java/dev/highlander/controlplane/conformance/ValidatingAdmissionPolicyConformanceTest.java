@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("conformance")
 @DisplayName("ValidatingAdmissionPolicy")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class ValidatingAdmissionPolicyConformanceTest {
     private static final String POLICIES = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicies";
     private static final String BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings";

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("conformance")
 @DisplayName("Watchers")
 @HighlanderTest
+@Tag("integration")
 class WatchersConformanceTest {
     private static final String LABEL = "watched";
 

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -123,6 +124,7 @@ class FileFenceTest extends FenceContract {
         assertStale(() -> effect(new Epoch(1)), "epoch 1 refused");
     }
 
+    @Tag("integration")
     @Test
     void anotherProcessExcludesUsByTheLockOfTheFile() throws Exception {
         raise("ann", 1);

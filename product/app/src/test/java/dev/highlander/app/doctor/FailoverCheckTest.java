@@ -74,12 +74,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An injected PostgreSQL on node a of two. The test plays the kubelets and Kubernetes' controllers. */
+@Tag("integration")
 class FailoverCheckTest {
     private static final String DISK = "csi: {driver: disk.example.com, volumeHandle: one}";
     private static final String ATTACHED = "kubernetes.io/csi/disk.example.com^one";

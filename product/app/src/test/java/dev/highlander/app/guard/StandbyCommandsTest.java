@@ -33,9 +33,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code drill} and {@code describe} with only a kubeconfig, on an injected Deployment whose standby shares the holder's node. No agent runs. */
+@Tag("integration")
 class StandbyCommandsTest {
     private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults());
     private final KubernetesClient client = cluster.client();

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes that could both be the scheduler, over a real connection. */
+@Tag("integration")
 class ElectedPartTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
 

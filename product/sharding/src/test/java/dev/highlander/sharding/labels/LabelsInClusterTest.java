@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * second, so the hours-long Leases need no renewal.
  */
 @Timeout(120)
+@Tag("integration")
 class LabelsInClusterTest {
     private static final int OBJECTS = 60;
     private static final LabelNames NAMES = new LabelNames("sites");

@@ -24,11 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests HTTP/1.1 at the wire level, over real sockets. */
 @Timeout(30)
+@Tag("integration")
 class HttpServerTest {
     private static final int PIECES = 150;
     private static final int PIECE = 50_001;

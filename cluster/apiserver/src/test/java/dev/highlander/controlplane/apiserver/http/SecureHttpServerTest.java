@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** TLS, client certificates and HTTP/2, with the JDK's client. */
+@Tag("integration")
 class SecureHttpServerTest {
     private final AtomicInteger departed = new AtomicInteger();
     private TestPki pki;

@@ -24,9 +24,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** WebSockets on the same TLS port, with the JDK's client. */
+@Tag("integration")
 class WebSocketTest {
     private final AtomicInteger departed = new AtomicInteger();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();

@@ -26,9 +26,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A remote node, reached over mutual TLS, behaves like an in-process one. */
+@Tag("integration")
 class RemoteNodesTest {
     private static final Target WEB = new Target("default", "web", "main");
 

@@ -21,10 +21,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A host on which addresses cannot be added, as is usual without root. */
+@Tag("integration")
 class RefusedNetworkTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
     private static final String NODE = "here";

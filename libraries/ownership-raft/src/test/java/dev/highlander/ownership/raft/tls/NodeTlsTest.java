@@ -24,10 +24,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests peer authentication, the logging of rejected peers, and the reloading of TLS files. */
+@Tag("integration")
 class NodeTlsTest {
     private static final String REFUSED = "event=raft-peer-refused";
     private static final String UNREADABLE = "event=raft-certificate-unreadable";
