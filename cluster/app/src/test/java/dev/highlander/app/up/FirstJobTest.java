@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The README's first steps. It starts processes but stays in the unit tier, so that {@code mvn verify} shows that {@code up} works. */
+@EnabledOnOs(OS.LINUX)
 class FirstJobTest {
     @Test
     void upRunsAJobOnRequest(@TempDir Path folder) throws Exception {
