@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manifest for who has neither Helm nor Kustomize is what the chart makes. */
+@Tag("integration")
 class PlainManifestTest {
     private static final Path FILE = Path.of("kubernetes", "deployment.yaml");
     private static final String HEAD = """
@@ -26,7 +28,7 @@ class PlainManifestTest {
                     + "| +# Workloads are reloaded at run time.*| +annotations:|\\s*");
 
     @Test
-    void thePlainManifestIsWhatTheChartMakes() throws Exception {
+    void plainManifestMatchesRenderedChart() throws Exception {
         try (TestCluster cluster = TestCluster.start()) {
             HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.testsupport.ProcessResult;
+import dev.highlander.testsupport.Tools;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,9 +62,21 @@ class ScriptsTest {
         assertThat(Files.readSymbolicLink(link)).isEqualTo(jdk);
     }
 
+    @Test
+    void theScriptsStartFromACheckoutWithAutocrlf() throws Exception {
+        Tools.require("git");
+        Files.copy(Path.of("../.gitattributes"), home.resolve(".gitattributes"));
+        run("git init --quiet && git add .gitattributes highlander build", 0);
+
+        run("git -c core.autocrlf=true checkout-index --all --prefix=windows/", 0);
+
+        assertThat(run("windows/highlander --java-home", 0)).isEqualToIgnoringNewLines(jdk.toString());
+        run("windows/build/link-jdk link", 0);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"image", "dist", "lock"})
-    void macOsIsToldWhatWorksBeforeAnyBuild(String command) throws Exception {
+    void macOsGetsAlternativesBeforeAnyBuild(String command) throws Exception {
         program(home.resolve("bin/uname"), "echo Darwin");
 
         assertThat(run("./highlander " + command, 2)).hasLineCount(1).contains("needs Linux", "--runtime simulated");

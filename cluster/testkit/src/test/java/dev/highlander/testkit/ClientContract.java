@@ -82,14 +82,14 @@ abstract class ClientContract {
     }
 
     @Test
-    void createOrUpdatesWhatIsThere() {
+    void createOrUpdateUpdatesExistingObject() {
         maps().resource(map("b", "1")).createOr(NonDeletingOperation::update);
         ConfigMap second = maps().resource(map("b", "2")).createOr(NonDeletingOperation::update);
         assertThat(second.getData()).containsEntry("value", "2");
     }
 
     @Test
-    void whatIsThereCannotBeCreatedAgain() {
+    void creatingExistingObjectFailsWithAlreadyExists() {
         maps().resource(map("c", "1")).create();
         assertThatThrownBy(() -> maps().resource(map("c", "1")).create())
                 .isInstanceOfSatisfying(KubernetesClientException.class, refusal -> {

@@ -41,7 +41,7 @@ class ManualTimeTest {
     }
 
     @Test
-    void whatIsCalledOffDoesNotRun() {
+    void cancelledTimerDoesNotRun() {
         Cancellable timer = time.after(Duration.ofMillis(10), () -> note("never"));
         timer.cancel();
         timer.cancel();
@@ -50,7 +50,7 @@ class ManualTimeTest {
     }
 
     @Test
-    void timersOfAProcessThatStoodStillRunLate() {
+    void timersRunLateAfterPause() {
         time.after(Duration.ofMillis(10), () -> note("late"));
         time.standStill(Duration.ofSeconds(5));
         assertThat(ran).isEmpty();

@@ -18,6 +18,9 @@ import picocli.CommandLine;
 
 /** Tests the command line's output and exit codes. */
 class CommandsTest {
+    /** Building all commands takes far longer than printing a help, which changes nothing. */
+    private static final CommandLine FOR_HELP = Main.commandLine();
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
@@ -44,9 +47,11 @@ class CommandsTest {
         "shards drain --help", "shards undrain --help", "shards rebalance --help", "shards manager --help",
         "shards worker --help"})
     void everyHelpHasExamples(String line) {
-        assertThat(run(line.split(" "))).isZero();
+        FOR_HELP.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
+
+        assertThat(FOR_HELP.execute(line.split(" "))).isZero();
         assertThat(out.toString()).containsPattern("Usage: +highlander").contains("Examples:", "highlander ");
-        CommandLine.ParseResult asked = Main.commandLine().parseArgs(line.split(" "));
+        CommandLine.ParseResult asked = FOR_HELP.getParseResult();
         while (asked.hasSubcommand()) {
             asked = asked.subcommand();
         }
@@ -67,7 +72,7 @@ class CommandsTest {
         "up surplus               | highlander up: unknown argument surplus;",
         "up --api-port many       | highlander up: Invalid value for option '--api-port'",
         "validate                 | highlander validate: Missing required parameter: 'FILE'"})
-    void aMistakeIsOneLineWithWhatWasProbablyMeant(String line, String said) {
+    void usageErrorIsOneLineWithSuggestion(String line, String said) {
         assertThat(run(line.split(" +"))).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString().lines()).singleElement().asString().startsWith(said).contains("--help");
         assertThat(out.toString()).isEmpty();

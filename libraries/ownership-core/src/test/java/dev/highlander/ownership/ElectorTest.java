@@ -63,7 +63,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHandOverWaitsForWhatIsInFlight() {
+    void handOverWaitsForPermitsInFlight() {
         Candidate ann = world.owner("ann");
         Candidate bob = world.candidate("bob");
         world.pass(ofSeconds(1));
@@ -88,7 +88,7 @@ class ElectorTest {
     }
 
     @Test
-    void thereIsNoTimeForLastWordsOnceTheReleaseIsOnItsWay() {
+    void noTimeRemainsOnceReleaseIsSent() {
         Candidate ann = world.owner("ann");
         ann.wire.delayRequests(ofSeconds(1));
         ann.elector.handOver();
@@ -114,7 +114,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHandOverWaitsForTheBoundOfWhatOverruns() {
+    void handOverWaitsUntilBoundOfOverrunningPermit() {
         Candidate ann = world.candidate("ann", config -> config.drain(ofSeconds(1)));
         world.pass(ofSeconds(1));
         Ownership.Permit overrun = ann.ownership().begin(ofSeconds(8));
@@ -174,7 +174,7 @@ class ElectorTest {
     }
 
     @Test
-    void whoHandsOverWithoutAnybodyWaitingOwnsAgainAfterStandingAside() {
+    void reacquiresAfterHandOverWithoutSuccessor() {
         Candidate ann = world.owner("ann");
         ann.elector.handOver();
         world.pass(ofMillis(990));
@@ -237,7 +237,7 @@ class ElectorTest {
 
     /** The store's second grant would be above the fence, so the candidate that got the first must not give it back. */
     @Test
-    void nobodyActsWhileAnOwnerThatTheStoreForgotMayAct() {
+    void noSuccessorActsWhileForgottenOwnerStillMay() {
         Candidate ann = world.owner("ann");
         ann.wire.loseRequests();
         world.table.restore(new LeaseTable.Entry(LeaseName.of("test"), Epoch.NONE, null, true, null, Duration.ZERO),
@@ -292,7 +292,7 @@ class ElectorTest {
     }
 
     @Test
-    void aStoreThatForgotIsNoticedByWhatItSaidBeforeEvenWithoutAFence() {
+    void detectsEpochRegressionWithoutFence() {
         LeaseName lease = LeaseName.of("test");
         HolderId other = HolderId.of("other", "1");
         world.store.advance(lease, new Epoch(40));
@@ -319,7 +319,7 @@ class ElectorTest {
 
     /** Found by the simulator: a replaced server said so, and the release reached the one in its place, where the lease still stood. */
     @Test
-    void whoseLeaseIsTakenAwayDoesNotGiveItBackBeforeWhatItBeganHasHadItsTime() {
+    void waitsForPermitsInFlightAfterLeaseIsTaken() {
         Candidate ann = world.candidate("ann", config -> config.drain(ofSeconds(1)));
         world.pass(ofSeconds(4));
         Ownership.Permit ignored = ann.ownership().begin(ofSeconds(8));
@@ -371,7 +371,7 @@ class ElectorTest {
     }
 
     @Test
-    void whatIsNotAboveTheOwnEpochIsNoRefusal() {
+    void ignoresRefusalThatIsNotAboveOwnEpoch() {
         Candidate ann = world.owner("ann");
         ann.ownership().refused(new Epoch(1));
         ann.ownership().refused(Epoch.NONE);
@@ -397,7 +397,7 @@ class ElectorTest {
     }
 
     @Test
-    void aHigherEpochHeardOfWhileTheStoreIsToBeMendedRaisesWhatIsAskedFor() {
+    void higherRefusedEpochRaisesRecoveryTarget() {
         Candidate ann = world.owner("ann");
         ann.ownership().refused(new Epoch(7));
         world.pass(ofSeconds(1));
@@ -429,7 +429,7 @@ class ElectorTest {
     }
 
     @Test
-    void aRefusedOwnerThatWasToldToStopStops() {
+    void refusedOwnerStopsOnRequest() {
         Candidate ann = world.owner("ann");
         Ownership.Permit permit = ann.ownership().begin(ofSeconds(8));
         ann.ownership().refused(new Epoch(7));

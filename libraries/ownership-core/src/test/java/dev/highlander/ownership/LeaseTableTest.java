@@ -35,7 +35,7 @@ class LeaseTableTest {
     }
 
     @Property(seed = "1", tries = 200)
-    void whateverIsAskedEpochsNeverShrinkAndEachHasOneHolder(@ForAll long seed) {
+    void epochsNeverDecreaseAndEachHasOneHolder(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LeaseTable table = new LeaseTable();
         HolderId[] holders = new HolderId[200];
@@ -67,7 +67,7 @@ class LeaseTableTest {
     }
 
     @Test
-    void askingForWhatNobodyEverHadLeavesNothingBehind() {
+    void requestsForUnknownLeaseCreateNoEntry() {
         LeaseTable table = new LeaseTable();
         HolderId ann = HolderId.of("ann", "1");
         table.apply(new LeaseRequest.Read(LEASE), 0);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.TestFactory;
 /** Mirrors the Kubernetes conformance tests that exercise every API operation of a kind. */
 @Tag("conformance")
 @HighlanderTest
+@Tag("integration")
 class ApiOperationsConformanceTest {
     private static final String LABEL = "special";
     private static final String CONDITION = "{\"conditions\":[{\"type\":\"Tested\",\"status\":\"True\",\"reason\":\"E2E\","
@@ -104,7 +105,7 @@ class ApiOperationsConformanceTest {
     }
 
     @TestFactory
-    Stream<DynamicContainer> everythingCanBeDone() {
+    Stream<DynamicContainer> supportsEveryListedOperation() {
         return ROWS.stream().map(row -> DynamicContainer.dynamicContainer(row.group(),
                 Stream.of(DynamicTest.dynamicTest(row.name(), () -> operate(row)))));
     }

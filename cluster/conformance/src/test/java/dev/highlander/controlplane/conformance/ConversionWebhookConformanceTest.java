@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Mirrors Kubernetes' CustomResourceConversionWebhook conformance tests. */
 @Tag("conformance")
 @DisplayName("CustomResourceConversionWebhook")
+@Tag("integration")
 class ConversionWebhookConformanceTest {
     private static final String DEFINITION = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
     private static final String V1 = "/apis/convert.example.com/v1/namespaces/default/hosts";
@@ -96,7 +97,7 @@ class ConversionWebhookConformanceTest {
     }
 
     @Test
-    void aFailedConversionIsToldAndNothingElseIsHurt() {
+    void failedConversionIsReportedAndStoredVersionStaysReadable() {
         api.create(V1, HOST.replace("NAME", "one"));
         hook.on("/convert", (_, response) -> response.putObject("result").put("status", "Failed")
                 .put("message", "not today"));

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Daemon set")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class DaemonSetConformanceTest {
     private final SimulatedCluster cluster;
     private TestNamespace here;
@@ -104,7 +105,7 @@ class DaemonSetConformanceTest {
 
     @Test
     @DisplayName("should rollback without unnecessary restarts")
-    void rollsBackWhatWasUpdatedOnly() {
+    void rollbackReplacesOnlyUpdatedPods() {
         here.create(set().build());
         everywhere();
         Map<String, String> before = uids();

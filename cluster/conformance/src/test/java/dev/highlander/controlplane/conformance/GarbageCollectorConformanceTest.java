@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("Garbage collector")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class GarbageCollectorConformanceTest {
     private final SimulatedCluster cluster;
     @SuppressWarnings("NullAway.Init") // initialized during setup
@@ -161,7 +162,7 @@ class GarbageCollectorConformanceTest {
 
     @Test
     @DisplayName("should not be blocked by dependency circle")
-    void aCircleGoesAsAWhole() {
+    void deletesCycleOfOwners() {
         List<Pod> pods = List.of("pod1", "pod2", "pod3").stream().map(name -> here.create(new PodBuilder()
                 .withNewMetadata().withName(name).endMetadata().withSpec(TestNamespace.template("c", "i:1").getSpec())
                 .build())).toList();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("StatefulSet")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class StatefulSetConformanceTest {
     private static final String BASIC = "Basic StatefulSet functionality ";
     private static final String GATE = "example.com/healthy";
@@ -93,7 +94,7 @@ class StatefulSetConformanceTest {
 
     @Test
     @DisplayName(BASIC + "Should recreate evicted statefulset")
-    void recreatesWhatWasEvicted() {
+    void recreatesEvictedPod() {
         here.create(set(1).build());
         ready(1);
         Pod before = requireNonNull(pod("web-0"));

@@ -22,7 +22,7 @@ class PodNoticesTest {
     }
 
     @Test
-    void aHostProgramIsToldOnlyOfLimitsThatAreIgnored() {
+    void hostProgramIsWarnedOnlyOfIgnoredLimits() {
         Pod pod = NodeFixture.pod("job", "true").editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
                 .addNewInitContainer().withName("highlander-guard").withNewResources()
                 .addToLimits("memory", new Quantity("128Mi")).endResources().endInitContainer().endSpec().build();

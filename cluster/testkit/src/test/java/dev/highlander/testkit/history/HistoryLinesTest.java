@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class HistoryLinesTest {
     @Test
-    void whatIsWrittenIsRead() {
+    void historySurvivesFormattingAndParsing() {
         History history = new HistoryBuilder().read("k", Entry.ABSENT, -5, 1).write("k", "x \"y\" ü", 5, 2, 3)
                 .writeIf("k", "y", 5, 6, 4, 5).refused("k", "z", 5, entry("y", 6), 6, 7).lostWrite("k", "u", 8, 9)
                 .lostWriteIf("k", "v", 6, 8, 9).add("k", new Action.Write("w"), 8, 9, new Outcome.Failed())
@@ -28,7 +28,7 @@ class HistoryLinesTest {
         "{\"is\":\"lead\",\"node\":\"a\"} | life: expected a whole number",
         "{\"is\":\"operation\",\"action\":\"jump\"} | action: 'jump', expected read, write or writeIf",
         "{\"is\":\"operation\",\"action\":\"read\",\"outcome\":\"x\"} | outcome: 'x', expected done"})
-    void aMistakeIsToldWithItsLine(String line, String told) {
+    void reportsInvalidLineWithItsNumber(String line, String told) {
         String good = "{\"is\":\"lead\",\"node\":\"a\",\"life\":1,\"term\":2,\"seen\":3}";
         assertThatThrownBy(() -> HistoryLines.parse(List.of(good, line))).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2 of the history").hasMessageContaining(told);

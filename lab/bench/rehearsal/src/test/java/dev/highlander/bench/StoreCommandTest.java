@@ -30,14 +30,14 @@ class StoreCommandTest {
         "--peers /nowhere | --peers /nowhere: expected a directory",
         "--kubeconfig x | this benchmark does not use a cluster",
         "--out nowhere/x.json | directory that exists"})
-    void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
+    void invalidArgumentExitsWithTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);
     }
 
     /** Runs the command on the journal, and on the other stores if their servers are installed. */
     @Test
-    void whatCanBeHadIsMeasuredAndTheRestIsNamed(@TempDir Path folder) throws Exception {
+    void measuresAvailableStoresAndListsMissingOnes(@TempDir Path folder) throws Exception {
         Path file = folder.resolve("result.json");
 
         assertThat(run("--seconds", "1", "--clients", "2", "--out", file.toString())).as(err.toString()).isZero();

@@ -14,7 +14,7 @@ class AlgorithmTest {
 
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"JUMP", "RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
-    void whoJoinsTakesFromOthersAndNothingElseMoves(Algorithm algorithm) {
+    void addingWorkerMovesKeysOnlyToIt(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
         Placement after = before.grown();
         int moved = 0;
@@ -29,7 +29,7 @@ class AlgorithmTest {
 
     @ParameterizedTest
     @EnumSource(value = Algorithm.class, names = {"RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
-    void whoGoesLeavesOnlyWhatItHad(Algorithm algorithm) {
+    void removingWorkerMovesOnlyItsKeys(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
         Placement after = before.without(7).orElseThrow();
         for (long key : KEYS) {
@@ -59,7 +59,7 @@ class AlgorithmTest {
     }
 
     @Test
-    void anAnchorRemembersWhoWent() {
+    void anchorRestoresPlacementWhenWorkersReturn() {
         Placement all = Algorithm.ANCHOR.place(WORKERS);
         Placement back = all.without(3).flatMap(less -> less.without(11)).orElseThrow().grown().grown();
         for (long key : KEYS) {
@@ -68,7 +68,7 @@ class AlgorithmTest {
     }
 
     @Test
-    void ofJumpHashOnlyTheLastCanGo() {
+    void jumpHashCanRemoveOnlyTheLastWorker() {
         assertThat(Algorithm.JUMP.place(WORKERS).without(3)).isEmpty();
         assertThat(Algorithm.JUMP.place(WORKERS).without(WORKERS - 1)).contains(new JumpHash(WORKERS - 1));
     }

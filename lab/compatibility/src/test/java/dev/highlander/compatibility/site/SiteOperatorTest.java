@@ -87,7 +87,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void aSiteBecomesItsObjectsFollowsItsChangesAndTellsItsStatus() {
+    void reconcilesSiteIntoObjectsAndStatus() {
         make("one", "hello");
         eventuallyIgnoringExceptions(() -> assertThat(front("one").getSpec().getClusterIP()).isNotEmpty());
         assertThat(page("one").getMetadata().getOwnerReferences()).singleElement()
@@ -105,7 +105,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void whatSomebodyElseChangesIsPutRightAndWhatTheyAddStays() {
+    void revertsForeignChangeAndKeepsForeignLabel() {
         make("kept", "mine");
         client.configMaps().inNamespace(here).withName("kept-page").edit(page -> new ConfigMapBuilder(page)
                 .editMetadata().addToLabels("team", "other").endMetadata().addToData("text", "yours").build());
@@ -135,7 +135,7 @@ class SiteOperatorTest {
     }
 
     @Test
-    void aRestartedOperatorMakesUpForWhatItMissedAndTouchesNothingElse() {
+    void restartedOperatorRepairsOnlyMissedChanges() {
         make("same", "text");
         make("changed", "before");
         make("robbed", "text");

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,7 +62,7 @@ class FileFenceTest extends FenceContract {
     }
 
     @Test
-    void aFileWithSomethingElseIsRefusedWithTheMend() throws IOException {
+    void rejectsCorruptFileWithRemedy() throws IOException {
         for (String content : new String[]{"", "seven", "-1"}) {
             Files.writeString(file(), content);
             assertThatThrownBy(this::fence).isInstanceOf(IOException.class)
@@ -94,7 +95,7 @@ class FileFenceTest extends FenceContract {
     }
 
     @Test
-    void aNewOwnerWaitsForTheEffectThatIsUnderWay() throws Exception {
+    void newOwnerWaitsForEffectInFlight() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch end = new CountDownLatch(1);
         FileFence fence = FileFence.open(file());
@@ -123,6 +124,7 @@ class FileFenceTest extends FenceContract {
         assertStale(() -> effect(new Epoch(1)), "epoch 1 refused");
     }
 
+    @Tag("integration")
     @Test
     void anotherProcessExcludesUsByTheLockOfTheFile() throws Exception {
         raise("ann", 1);

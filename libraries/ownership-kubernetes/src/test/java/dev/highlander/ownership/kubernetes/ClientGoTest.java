@@ -42,7 +42,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatWeWriteIsWhatClientGoReads() {
+    void writesLeaseFieldsAsClientGoExpects() {
         granted(acquire(store, lease, OURS, TTL));
 
         LeaseSpec spec = world.object(lease).getSpec();
@@ -74,7 +74,7 @@ class ClientGoTest {
     }
 
     @Test
-    void clientGoTakesWhatWeLetExpireAndWeHaveLostIt() {
+    void clientGoTakesOverOurExpiredLease() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         assertThat(go.tryAcquireOrRenew()).isFalse();
         time.pass(TTL.minusMillis(1));
@@ -101,7 +101,7 @@ class ClientGoTest {
     }
 
     @Test
-    void weTakeWhatClientGoLetsExpireAndItHasLostIt() {
+    void takesOverExpiredLeaseOfClientGo() {
         assertThat(go.tryAcquireOrRenew()).isTrue();
         assertThat(held(acquire(store, lease, OURS, TTL)).lease().remaining()).isEqualTo(TTL);
         time.pass(TTL.minusMillis(1));
@@ -115,7 +115,7 @@ class ClientGoTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatClientGoReleasesIsFreeAtOnce(boolean withoutTimes) {
+    void acquiresAtOnceAfterClientGoReleases(boolean withoutTimes) {
         go.tryAcquireOrRenew();
         held(acquire(store, lease, OURS, TTL));
         assertThat(withoutTimes ? go.releaseWithoutTimes() : go.release()).isTrue();
@@ -127,7 +127,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatWeReleaseIsFreeForClientGoAtOnce() {
+    void clientGoAcquiresAtOnceAfterRelease() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         assertThat(go.tryAcquireOrRenew()).isFalse();
         call(store.release(lease, HolderId.parse(OURS), new Epoch(epoch)));
@@ -192,7 +192,7 @@ class ClientGoTest {
     }
 
     @Test
-    void clientGoSeesRenewalsAlsoWhenOurWallClockStandsStillOrGoesBack() {
+    void clientGoSeesRenewalsWhenOurWallClockStopsOrGoesBack() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         for (int i = 0; i < 12; i++) {
             time.pass(Duration.ofSeconds(5));
@@ -232,7 +232,7 @@ class ClientGoTest {
     }
 
     @Test
-    void whatIsNotOursStays() {
+    void preservesForeignFieldsOfLease() {
         go.tryAcquireOrRenew();
         world.cluster.client().resource(new LeaseBuilder(world.object(lease)).editMetadata()
                 .addToAnnotations("example.com/note", "keep").addToLabels("team", "blue")

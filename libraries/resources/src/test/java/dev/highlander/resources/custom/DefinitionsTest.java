@@ -44,7 +44,7 @@ class DefinitionsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void theCommittedFileIsWhatTheRecordsSay(String name) throws IOException {
+    void committedCrdMatchesRecords(String name) throws IOException {
         Path file = COMMITTED.resolve(name);
         String wanted = Objects.requireNonNull(makers().get(name)).get().yaml();
         if ("write".equals(System.getProperty("highlander.definitions"))) {
@@ -84,7 +84,7 @@ class DefinitionsTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void whatIsInstalledIsWhatTheFileSays(String name) throws IOException {
+    void installedCrdsMatchCommittedFiles(String name) throws IOException {
         KubernetesSerialization json = new KubernetesSerialization();
         GenericKubernetesResource file = json.unmarshal(Files.readString(COMMITTED.resolve(name)),
                 GenericKubernetesResource.class);

@@ -19,12 +19,12 @@ class SpansTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "s", "1d", "-5s", "5 m", "1h-3m", "99999999h", "5mx"})
-    void anythingElseIsNot(String text) {
+    void rejectsOtherText(String text) {
         assertThat(Spans.parse(text)).isEmpty();
     }
 
     @Property(seed = "1")
-    void whatIsWrittenIsReadBack(@ForAll @LongRange(min = 0, max = 31_536_000_000_000_000L) long nanos) {
+    void durationSurvivesFormattingAndParsing(@ForAll @LongRange(min = 0, max = 31_536_000_000_000_000L) long nanos) {
         Duration span = Duration.ofNanos(nanos);
         assertThat(Spans.parse(Spans.format(span))).contains(span);
     }

@@ -42,7 +42,7 @@ class StrategyTest {
 
     @ParameterizedTest
     @MethodSource("promises")
-    void everySlotHasAMemberAndFewMoveWhoeverComesAndGoes(Promise promise) {
+    void assignsEverySlotAndMovesFewAsMembersChange(Promise promise) {
         Random chance = new Random(7);
         List<Member> members = new ArrayList<>(members(3));
         Ring ring = promise.strategy().assign(Ring.EMPTY, members);
@@ -79,7 +79,7 @@ class StrategyTest {
 
     @ParameterizedTest
     @MethodSource("promises")
-    void itComesToRestAndTheOrderOfMembersDoesNotMatter(Promise promise) {
+    void assignmentConvergesRegardlessOfMemberOrder(Promise promise) {
         List<Member> members = new ArrayList<>(members(7));
         Ring ring = Ring.EMPTY;
         for (int i = 0; i < 3; i++) {
@@ -104,7 +104,7 @@ class StrategyTest {
         "12320768-19398655", "58982400-70254591"};
 
     @Test
-    void whoCanDoTwiceAsMuchGetsTwiceAsMuch() {
+    void assignsSlotsInProportionToCapacity() {
         List<Member> members = List.of(new Member("small", 1, 0, ""), new Member("large", 2, 0, ""));
         Ring ring = new WeightedShares(WeightedShares::byCapacity).assign(Ring.EMPTY, members);
         assertThat(ring.slotsOf("large").size()).isBetween(10_922, 10_923);

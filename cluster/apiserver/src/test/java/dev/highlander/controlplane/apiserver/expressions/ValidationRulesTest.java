@@ -100,13 +100,13 @@ class ValidationRulesTest {
         "cidr('10.1.0.0/8').masked() == cidr('10.0.0.0/8') && cidr('10.0.0.0/8').containsCIDR('10.2.0.0/16')",
         "cidr('::/64').prefixLength() == 64 && !isCIDR('10.0.0.0/33')", "sets.contains(self.tags, ['b'])",
         "self.size in [4, 5]", "self.free == self.free"})
-    void whatIsTrueOfAnObjectIsNoProblem(String expression) {
+    void acceptsObjectOnlyWhenRuleIsTrue(String expression) {
         assertThat(lines(SPEC.formatted(rule(expression)), "{spec: " + SOME + "}", null)).isEmpty();
         assertThat(lines(SPEC.formatted(rule("!(" + expression + ")")), "{spec: " + SOME + "}", null)).hasSize(1);
     }
 
     @Test
-    void aBrokenRuleIsToldInItsOwnWords() {
+    void failedRuleReportsItsMessageReasonAndPath() {
         String rules = "{rule: 'self.size < 3'}, {rule: 'self.size < 4', message: too large, reason: FieldValueForbidden, "
                 + "fieldPath: .size}, {rule: 'self.size < 5', messageExpression: '\"%d is too much\".format([self.size])', "
                 + "reason: FieldValueRequired, fieldPath: \".labels['k']\"}, "
@@ -155,7 +155,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void rulesOfChangesCompareWithWhatStoodThereBefore() {
+    void transitionRulesCompareWithOldValue() {
         String schema = """
                 type: object
                 properties:
@@ -254,7 +254,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void whatStandsBesideARuleMustMakeSenseToo() {
+    void rejectsInvalidFieldsOfARule() {
         String rules = "{rule: ' '}, {rule: 'true', messageExpression: self.size}, {rule: 'true', messageExpression: ''}, "
                 + "{rule: 'true', message: \"a\\nb\"}, {rule: \"true ||\\nfalse\"}, {rule: 'true', message: ' '}, "
                 + "{rule: 'true', reason: Whatever}, {rule: 'true', fieldPath: .nowhere}, "
@@ -267,7 +267,7 @@ class ValidationRulesTest {
     }
 
     @Test
-    void changesOfItemsThatCannotBeToldApartCannotBeRuled() {
+    void rejectsTransitionRuleOnUncorrelatableItems() {
         String schema = "{type: object, properties: {l: {type: array, items: {type: string, "
                 + "x-kubernetes-validations: [{rule: self == oldSelf}]}}}}";
         assertThat(refused(schema)).singleElement().asString().contains("oldSelf cannot be used on the uncorrelatable "

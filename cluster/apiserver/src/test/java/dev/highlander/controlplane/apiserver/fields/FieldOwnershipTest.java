@@ -40,7 +40,7 @@ class FieldOwnershipTest {
     }
 
     @Test
-    void whoChangesAValueTakesItAndWhatIsRemovedIsNobodys() {
+    void updateTakesOverChangedFieldsAndDropsRemovedOnes() {
         ObjectNode live = create("{'metadata':{'name':'x'},'data':{'a':'1','b':'1','c':'1'}}", "one");
         ObjectNode next = write(live, "{'metadata':{'name':'x'},'data':{'a':'2','c':'1','d':'1'}}", "two",
                 "2026-01-01T00:00:05Z");
@@ -117,7 +117,7 @@ class FieldOwnershipTest {
     }
 
     @Test
-    void aNewNumberOfReplicasBelongsToWhoScaled() {
+    void scalingTransfersOwnershipOfReplicas() {
         ObjectNode live = object(
                 "{'spec':{'replicas':1},'metadata':{'managedFields':[{'manager':'a','operation':'Update',"
                         + "'apiVersion':'v1','time':'t','fieldsType':'FieldsV1','fieldsV1':{'f:spec':{'f:replicas':{},'f:size':{}}}}]}}");

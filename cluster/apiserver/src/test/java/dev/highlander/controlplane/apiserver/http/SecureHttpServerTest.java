@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** TLS, client certificates and HTTP/2, with the JDK's client. */
+@Tag("integration")
 class SecureHttpServerTest {
     private final AtomicInteger departed = new AtomicInteger();
     private TestPki pki;
@@ -160,7 +161,7 @@ class SecureHttpServerTest {
     }
 
     @Test
-    void aCertificateTellsWhoAsks() throws Exception {
+    void clientCertificateIdentifiesTheUser() throws Exception {
         Credential admin = pki.authority.client("admin", List.of("system:masters", "other"));
         for (HttpClient.Version version : HttpClient.Version.values()) {
             if (!version.name().equals("HTTP_3")) {

@@ -35,7 +35,7 @@ class PlainPatchesTest {
         "{'a':1} | [{'op':'copy','from':'/a','path':'/b'},{'op':'move','from':'/a','path':'/c'}] | {'b':1,'c':1}",
         "{'a':1} | [{'op':'test','path':'/a','value':1.0}] | {'a':1}",
         "{'a':[1,2,3]} | [{'op':'move','from':'/a/0','path':'/a/2'}] | {'a':[2,3,1]}"})
-    void operationsDoWhatTheyDoInKubernetes(String document, String patch, String expected) {
+    void jsonPatchOperationsMatchKubernetes(String document, String patch, String expected) {
         assertThat(json(document, patch)).isEqualTo(object(expected));
     }
 
@@ -48,7 +48,7 @@ class PlainPatchesTest {
         "422 | [{'op':'remove','path':''}]", "422 | [{'op':'dance','path':'/a'}]",
         "422 | [{'op':'move','from':'/o','path':'/o/i'}]",
         "400 | {'op':'add'}", "400 | [1]"})
-    void whatDoesNotApplyIsRefused(int code, String patch) {
+    void rejectsInapplicableJsonPatch(int code, String patch) {
         assertThatThrownBy(() -> json("{'a':1,'l':[1],'o':{}}", patch)).isInstanceOfSatisfying(StatusException.class,
                 e -> assertThat(e.status().code()).isEqualTo(code));
     }

@@ -50,7 +50,7 @@ class SigningRequestsTest {
     }
 
     @Test
-    void whoIsApprovedGetsACertificateForTheirOwnKey() throws Exception {
+    void approvedRequestGetsCertificateForItsKey() throws Exception {
         ObjectNode made = server.ask(ADMIN, "POST", PATH, request("ann", CLIENT, "CN=ann,O=team", "client auth"), 201);
         assertThat(made.at("/spec/username").asText()).isEqualTo("admin");
         assertThat(made.at("/spec/groups/0").asText()).isEqualTo("system:masters");
@@ -69,14 +69,14 @@ class SigningRequestsTest {
     }
 
     @Test
-    void whatASignerCannotSignFails() throws Exception {
+    void failsRequestWithWrongSubjectForItsSigner() throws Exception {
         server.ask(ADMIN, "POST", PATH, request("node", CLIENT + "-kubelet", "CN=ann,O=team", "client auth"), 201);
         server.ask(ADMIN, "PATCH", PATH + "/node/approval", APPROVED, 200);
         assertThat(awaitStatus("node", "/conditions/1/message")).contains("system:nodes");
     }
 
     @Test
-    void nobodyAsksForAllRightsOrApprovesWithoutLeave() throws Exception {
+    void rejectsMastersGroupAndUnauthorizedApproval() throws Exception {
         server.ask(ADMIN, "POST", PATH, request("all", CLIENT, "CN=ann,O=system:masters", "client auth"), 403);
         server.ask(ADMIN, "POST", PATH, request("ann", CLIENT, "CN=ann", "client auth"), 201);
         server.ask(ADMIN, "POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles", """

@@ -57,13 +57,13 @@ class DecoderTest {
         "Pod | {not json | the object provided is unrecognized (must be of type Pod): couldn't get version/kind; json parse error",
         "Pod | [] | the object provided is unrecognized (must be of type Pod)", "Pod | {}x | json parse error",
         "Pod | {}{} | trailing"})
-    void whatCannotBeUnderstoodIsToldInKubernetesWords(String kind, String body, String words) {
+    void reportsUndecodableBodyWithKubernetesMessage(String kind, String body, String words) {
         assertThatThrownBy(() -> json(kind(kind), body, FieldValidation.IGNORE)).isInstanceOf(DocumentException.class)
                 .hasMessageContaining(words);
     }
 
     @Test
-    void unknownAndDuplicateFieldsAreRefusedToldOrDroppedAsAsked() {
+    void fieldValidationDecidesOnUnknownAndDuplicateFields() {
         String body = "{'spec':{'replicas':0,'replicas':1,'nonsense':1,'template':{'spec':{'containers':[{'name':'a','imagee':'c'}]}}}}";
         assertThatThrownBy(() -> json(DEPLOYMENT, body, FieldValidation.STRICT))
                 .hasMessage("Deployment in version \"v1\" cannot be "
@@ -85,7 +85,7 @@ class DecoderTest {
     }
 
     @Test
-    void whatGoWouldNotWriteGoesAndWhatItAlwaysWritesComes() {
+    void omitsAndAddsEmptyFieldsAsGoDoes() {
         ObjectNode pod = json(POD,
                 "{'metadata':{'labels':{},'annotations':null,'name':'p'},'spec':{'hostNetwork':false,"
                         + "'automountServiceAccountToken':false,'nodeName':'','tolerations':[],'containers':[{'name':'a','env':[{'name':'E','value':''}],"
@@ -109,7 +109,7 @@ class DecoderTest {
     }
 
     @Test
-    void yamlMeansWhatItMeansToKubernetes() {
+    void parsesYamlAsKubernetesDoes() {
         ObjectNode map = yaml(Recordings.decoder("v1", "ConfigMap"),
                 """
                         metadata:

@@ -26,9 +26,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A remote node, reached over mutual TLS, behaves like an in-process one. */
+@Tag("integration")
 class RemoteNodesTest {
     private static final Target WEB = new Target("default", "web", "main");
 
@@ -72,7 +74,7 @@ class RemoteNodesTest {
     }
 
     @Test
-    void aCommandIsSpokenToAndTellsHowItEnded() throws Exception {
+    void execForwardsStreamsResizeAndExitCode() throws Exception {
         try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), new Wanted(true, true, true, false))) {
             assertThat(session.await(Duration.ZERO)).isEmpty();
             session.resize(80, 24);
@@ -92,7 +94,7 @@ class RemoteNodesTest {
     }
 
     @Test
-    void aPortIsAConnectionWhoseDirectionsEndApart() throws Exception {
+    void portForwardSupportsHalfClose() throws Exception {
         byte[] much = "x".repeat(300_000).getBytes(UTF_8);
         try (Duplex connection = nodes.connect("node-a", "default", "web", 8080)) {
             connection.output().write(much);
@@ -111,12 +113,12 @@ class RemoteNodesTest {
     }
 
     @Test
-    void whatContainersUseComesAsItWasCounted() throws Exception {
+    void returnsContainerUsageAsTheNodeReportsIt() throws Exception {
         assertThat(nodes.usage("node-a")).isEqualTo(node.usage("node-a"));
     }
 
     @Test
-    void whatTheNodeRefusesIsToldInItsWords() {
+    void passesOnTheNodesErrorMessages() {
         assertThatThrownBy(() -> nodes.exec("node-a", new Target("default", "ended", "main"), List.of("0"),
                 new Wanted(false, true, true, false))).isInstanceOf(NotRunningException.class)
                 .hasMessage("container \"main\" is not running");

@@ -32,7 +32,7 @@ class EvictionsTest {
     }
 
     @Test
-    void whoUsesMoreThanAskedForGoesFirstThenTheLessImportantThenTheLargest() {
+    void evictsByExceededRequestThenPriorityThenUsage() {
         assertThat(first(use("modest", 0, "100Mi", 90 * MIB), use("greedy", 1000, "10Mi", 20 * MIB)))
                 .isEqualTo("greedy");
         assertThat(first(use("important", 10, "0", 90 * MIB), use("unimportant", 0, "0", MIB)))
@@ -60,7 +60,7 @@ class EvictionsTest {
     }
 
     @Test
-    void underPressureOnlyThoseAreLetInWhoDoNotAddToIt() {
+    void admissionUnderPressureDependsOnQosAndSignal() {
         Pod greedy = new PodBuilder(use("p", 0, "0", 0).pod()).withNewStatus().withQosClass("BestEffort").endStatus()
                 .build();
         Pod modest = new PodBuilder(greedy).withNewStatus().withQosClass("Burstable").endStatus().build();
@@ -73,7 +73,7 @@ class EvictionsTest {
     }
 
     @Test
-    void whoWritesMoreThanAllowedIsToldWhere() {
+    void namesTheExceededStorageLimit() {
         Pod pod = new PodBuilder().withNewMetadata().withName("p").endMetadata().withNewSpec().addNewContainer()
                 .withName("main").withNewResources().addToLimits("ephemeral-storage", new Quantity("1Mi"))
                 .endResources().endContainer().addNewVolume().withName("cache").withNewEmptyDir()

@@ -176,7 +176,7 @@ class VolumesTest {
     }
 
     @Test
-    void whatIsMissingIsNamedUnlessItIsOptional() throws Exception {
+    void namesMissingConfigMapUnlessOptional() throws Exception {
         assertThatThrownBy(() -> prepare(mapVolume()))
                 .hasMessage("MountVolume.SetUp failed for volume \"conf\" : configmap \"conf\" not found");
         Volume optional = new VolumeBuilder().withName("conf").withNewConfigMap().withName("conf").withOptional(true)
@@ -210,7 +210,7 @@ class VolumesTest {
     }
 
     @Test
-    void aHostPathMustBeWhatItIsSaidToBe() throws Exception {
+    void validatesHostPathType() throws Exception {
         Path file = Files.createFile(root.resolve("file"));
         assertThatThrownBy(() -> prepare(host(file, "Directory"))).hasMessageContaining("is not a Directory");
         assertThatThrownBy(() -> prepare(host(root.resolve("none"), ""))).hasMessageContaining("does not exist");

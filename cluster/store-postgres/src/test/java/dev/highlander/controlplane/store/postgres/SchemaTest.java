@@ -47,7 +47,7 @@ class SchemaTest {
     }
 
     @Test
-    void aRoleThatMayNotCreateTablesUsesThoseThatAreThereAndAnotherIsToldWhatIsMissing() throws Exception {
+    void unprivilegedRoleUsesExistingTablesOrGetsMissingGrantsNamed() throws Exception {
         String database = server.database();
         server.execute(database, "create role clerk login password 'open-sesame'");
         PostgresStoreConfig config = server.config(database).properties(Map.of("user", "clerk")).password("open-sesame")
@@ -95,7 +95,7 @@ class SchemaTest {
     }
 
     @Test
-    void whatCannotBeUsedIsSaidWithoutSecrets() {
+    void rejectsInvalidConfigWithoutPrintingSecrets() {
         assertThatThrownBy(() -> PostgresStoreConfig.builder("postgres://user:secret@host/db"))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("jdbc:postgresql://")
                 .hasMessageNotContaining("secret");

@@ -52,7 +52,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatIsAcknowledgedByOneIsInTheLatestViewOfTheOther(boolean redis) throws Exception {
+    void acknowledgedWriteIsInLatestViewOfOtherServer(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
 
@@ -99,7 +99,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatOneHasDeletedTheOtherMayCreateAtOnce(boolean redis) throws Exception {
+    void recreatesKeyRightAfterOtherServerDeletesIt(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
         for (int i = 0; i < 100; i++) {
@@ -113,7 +113,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whoeverIsRefusedIsShownWhatTheOtherHasWritten(boolean redis) throws Exception {
+    void conflictReturnsEntryWrittenByOtherServer(boolean redis) throws Exception {
         Store one = open(redis);
         Store other = open(redis);
         Revision stale = add(one, KEY).revision();
@@ -134,7 +134,7 @@ class SeveralServersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void newsThatNobodyTellsAreFoundNevertheless(boolean redis) throws Exception {
+    void pollingFindsChangesWithoutNotification(boolean redis) throws Exception {
         Store one = open(redis);
         Store deaf = Server.shared().open(database,
                 config -> (redis ? config : config.events(RedisServer.shared().uri()))

@@ -37,7 +37,7 @@ class DirectoryTest {
     Path folder;
 
     @Test
-    void whatWasWrittenIsThereAfterARestart() throws Exception {
+    void writesSurviveRestart() throws Exception {
         Path directory = folder.resolve("not/there/yet");
         Event created;
         try (Store store = JournalStore.open(directory, StoreOptions.defaults())) {
@@ -115,7 +115,7 @@ class DirectoryTest {
     }
 
     @Test
-    void nobodyElseMayLookIntoTheDirectory() throws Exception {
+    void onlyOwnerCanAccessDirectory() throws Exception {
         Path directory = folder.resolve("store");
         JournalStore.open(directory, StoreOptions.defaults()).close();
 

@@ -48,7 +48,7 @@ class RaftFaultReportTest {
     }
 
     @Test
-    void whatIsPromisedIsJudged() {
+    void reportsEachViolatedGuarantee() {
         RaftFaultRun fine = run(1, 1, true, true);
         assertThat(row(RaftFault.KILL_LEADER, fine).faults()).isEmpty();
         assertThat(row(RaftFault.KILL_LEADER, fine, run(1, 1, true, true, "lost")).faults())
@@ -61,7 +61,7 @@ class RaftFaultReportTest {
     }
 
     @Test
-    void theTableTellsWhatWasFoundAndWhatWasNotRun() {
+    void tableShowsFindingsAndSkippedFaults() {
         RaftFaultReport report = report(row(RaftFault.KILL_LEADER, run(1_234, 567, true, true)),
                 notRun(RaftFault.SLOW_DISK, "no disk"));
         assertThat(report.isClean()).isTrue();

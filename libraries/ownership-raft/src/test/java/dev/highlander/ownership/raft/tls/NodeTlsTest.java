@@ -24,10 +24,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests peer authentication, the logging of rejected peers, and the reloading of TLS files. */
+@Tag("integration")
 class NodeTlsTest {
     private static final String REFUSED = "event=raft-peer-refused";
     private static final String UNREADABLE = "event=raft-certificate-unreadable";
@@ -69,7 +71,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoHasACertificateOfTheSameAuthorityIsLetIn() throws Exception {
+    void acceptsCertificateFromSameCa() throws Exception {
         assertThat(server.call(peer("peer").channels())).contains(node.certificate());
         assertThat(log.lines(REFUSED)).isEmpty();
     }
@@ -97,7 +99,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoShowsNoCertificateIsRefused() throws Exception {
+    void rejectsClientWithoutCertificate() throws Exception {
         GrpcTlsConfig nameless = GrpcTlsConfig.newBuilder().setMutualTls(false)
                 .setTrustManager(new NodeTrustManager(peer("nameless"))).setSslProvider(SslProvider.JDK)
                 .setProtocols("TLSv1.3").build();
@@ -109,7 +111,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoDoesNotSpeakTlsIsRefused() throws Exception {
+    void rejectsPlaintextClient() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 InputStream answer = socket.getInputStream()) {
             socket.getOutputStream().write("GET / HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -120,7 +122,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoOnlyLooksWhetherSomebodyListensIsNotToldOf() throws Exception {
+    void doesNotLogConnectionWithoutHandshake() throws Exception {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             assertThat(socket.isConnected()).isTrue();
         }
@@ -142,7 +144,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void refusalsAreToldOfOnceAMinute() throws Exception {
+    void logsRefusalsOncePerMinute() throws Exception {
         TlsFiles foreign = other.files(folder.resolve("foreign"), "stranger");
         TestAuthority.write(foreign.ca(), authority.certificate());
         GrpcTlsConfig stranger = new NodeTls(foreign, time).channels();
@@ -160,7 +162,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whatAStrangerCallsItselfStaysInItsLine() throws Exception {
+    void escapesAndTruncatesRejectedSubjectInLog() throws Exception {
         TlsFiles foreign = other.files(folder.resolve("foreign"), "a\\\"\\0A" + "b".repeat(300));
         TestAuthority.write(foreign.ca(), authority.certificate());
 
@@ -208,7 +210,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void whoWasLetInOnceIsAskedAgainAfterItsAuthorityHasBeenTakenAway() throws Exception {
+    void rejectsEarlierClientAfterItsCaIsRemoved() throws Exception {
         SslContext client = TestServer.client(peer("peer").channels());
         assertThat(server.call(client)).isPresent();
         assertThat(server.call(client)).isPresent();
@@ -221,7 +223,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void halfWrittenFilesLeaveWhatWasThereAndAreToldOfOnce() throws Exception {
+    void keepsCertificateAndLogsOnceWhileFilesAreHalfWritten() throws Exception {
         NodeTls peer = peer("peer");
         X509Certificate before = node.certificate();
         TlsFiles next = authority.files(folder.resolve("next"), "node");
@@ -248,7 +250,7 @@ class NodeTlsTest {
     }
 
     @Test
-    void filesThatAreAwayForAWhileLeaveWhatWasThere() throws Exception {
+    void keepsCertificateWhileFilesAreMissing() throws Exception {
         X509Certificate before = node.certificate();
         Files.delete(files.ca());
         time.pass(Duration.ofSeconds(1));

@@ -129,7 +129,7 @@ class RecordedCustomResourcesTest {
     }
 
     @Test
-    void whatObjectsDependOnCannotChangeOnceADefinitionIsEstablished() {
+    void rejectsScopeChangeOfEstablishedCrd() {
         ObjectNode updated = answer(1);
         ((ObjectNode) updated.path("spec")).put("scope", "Cluster");
         Problems problems = new Problems();
@@ -153,7 +153,7 @@ class RecordedCustomResourcesTest {
     }
 
     @Test
-    void strictDecodingRefusesWhatWouldBePruned() {
+    void strictDecodingRejectsUnknownFields() {
         assertThatThrownBy(() -> DECODER.convert(body(15), FieldValidation.STRICT))
                 .isInstanceOf(DocumentException.class)
                 .hasMessageContaining("strict decoding error: unknown field \"spec.nonsense\"");

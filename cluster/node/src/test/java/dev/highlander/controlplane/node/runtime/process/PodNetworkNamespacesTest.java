@@ -52,7 +52,7 @@ class PodNetworkNamespacesTest {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
+    void closeAndAssertNoNetworkRemains() throws Exception {
         for (PodUid pod : pods) {
             runtime.remove(pod);
             assertThat(NetworkNamespace.of(pod).file()).doesNotExist();
@@ -88,7 +88,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void whoAsksForTheMachinesNetworkHasIt() throws Exception {
+    void hostNetworkPodSharesTheHostsNamespace() throws Exception {
         Attempt main = idle(pod(true), "main");
 
         assertThat(runtime.address(main.pod())).isEmpty();
@@ -96,7 +96,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void aPodThatRunsKeepsItsNetworkWhateverTheNextAgentIsTold() throws Exception {
+    void runningPodKeepsItsNetworkWhenAgentOptionsChange() throws Exception {
         Attempt apart = serve(pod(false), "8080", "kept");
         String address = address(apart);
         PodUid unused = pod(false);
@@ -115,7 +115,7 @@ class PodNetworkNamespacesTest {
     }
 
     @Test
-    void whatAKillLeftHalfMadeOrARebootTookIsMadeAgain() throws Exception {
+    void recreatesIncompleteOrMissingNetworkNamespace() throws Exception {
         PodUid halfMade = pod(true);
         sh("ip netns add " + NetworkNamespace.of(halfMade).name());
         PodUid rebooted = pod(false);

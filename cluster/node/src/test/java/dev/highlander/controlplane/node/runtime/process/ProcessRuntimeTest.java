@@ -66,7 +66,7 @@ class ProcessRuntimeTest {
     }
 
     @AfterEach
-    void nothingIsLeft() throws Exception {
+    void closeAndAssertNothingRemains() throws Exception {
         runtime.remove(pod);
         runtime.close();
         assertThat(directory.resolve("pods").resolve(pod.value())).doesNotExist();
@@ -157,7 +157,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void itsDirectoryIsItsOwnUnlessItNamesOne() throws Exception {
+    void workingDirectoryDefaultsToPodsOwn() throws Exception {
         runtime.start(launch("pwd").build());
         ended(first);
         Attempt second = new Attempt(pod, "other", 0);
@@ -191,7 +191,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whatAContainerLeavesBehindDiesWithItsMainProcess() throws Exception {
+    void killsLeftoverProcessesWhenMainProcessExits() throws Exception {
         runtime.start(sh("setsid sleep 995 & exit 3").build());
         assertThat(ended(first).exitCode()).isEqualTo(3);
         assertThat(command("sleep 995")).isZero();
@@ -225,7 +225,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void aNewRuntimeAdoptsWhatStillRuns() throws Exception {
+    void newRuntimeAdoptsRunningContainer() throws Exception {
         runtime.start(sh(
                 "echo before; while [ ! -e " + directory.resolve("go") + " ]; do sleep 0.02; done; echo after; exit 5")
                 .build());
@@ -353,7 +353,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whatTheMachineHasAtAMountPathIsNoObstacle(@TempDir Path host) throws Exception {
+    void mountsOverExistingHostPathsWithoutChangingThem(@TempDir Path host) throws Exception {
         Files.writeString(host.resolve("file"), "machine");
         Files.createDirectory(host.resolve("folder"));
         for (var entry : Map.of("closed", "---------", "unlisted", "--x--x--x", "fixed", "r-xr-xr-x").entrySet()) {
@@ -405,7 +405,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void aBareMachineTellsWhereVolumesAre() throws Exception {
+    void exposesVolumePathsAsVariablesWithoutIsolation() throws Exception {
         restartWith(machine.with(Isolation.NONE, Cgroups.NONE));
         Path volume = Files.createDirectories(directory.resolve("volume"));
         runtime.start(sh("echo $HIGHLANDER_MOUNT_MY_DATA").mounts(List.of(new Mount("my-data", volume, "/data", false)))
@@ -452,7 +452,7 @@ class ProcessRuntimeTest {
     }
 
     @Test
-    void whoAttachesAtOnceHearsTheBeginning() throws Exception {
+    void immediateAttachReceivesTheFirstOutput() throws Exception {
         runtime.start(
                 sh("echo first; read -r answer; echo \"$answer\"").console(new Console(true, true, false)).build());
         try (Execution visit = runtime.attach(first, new Console(true, true, false))) {

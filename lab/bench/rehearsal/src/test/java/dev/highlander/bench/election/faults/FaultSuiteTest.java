@@ -34,7 +34,7 @@ class FaultSuiteTest {
     }
 
     @Test
-    void anOwnerThatIsKilledOrStandsStillIsFollowedByAnotherAndNothingIsDoneTwice() throws Exception {
+    void killedOrPausedOwnerIsReplacedWithoutDoubleEffects() throws Exception {
         FaultReport report = run(
                 new FaultOptions(List.of(Fault.KILL, Fault.STOP), 1, Duration.ofSeconds(1), true, 1),
                 store(FaultSuiteTest::redis));
@@ -52,7 +52,7 @@ class FaultSuiteTest {
     }
 
     @Test
-    void whatCanNotBeHadIsToldAsNotRun() throws Exception {
+    void reportsUnavailableStoreAsNotRun() throws Exception {
         FaultReport report = run(
                 new FaultOptions(List.of(Fault.KILL, Fault.CUT), 1, Duration.ofSeconds(1), true, 1), store(_ -> {
                     throw new NotAvailableException("no such server; install it");

@@ -45,7 +45,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void whatIsWrittenThroughOneIsReadThroughAnotherAlsoAfterTheLeaderWasKilled() throws Exception {
+    void writeIsReadableOnOtherNodesAfterLeaderIsKilled() throws Exception {
         group.startAll();
         RaftProcess leader = group.awaitLeader();
         RaftProcess follower = group.others(leader).getFirst();
@@ -101,7 +101,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void writersInsideANodeCountWhatWasAccepted() throws Exception {
+    void writeLoadCountsAcceptedWrites() throws Exception {
         group.startAll();
         RaftProcess leader = group.awaitLeader();
         WriteLoad.Figures figures = leader.load(4, Duration.ofMillis(300), 32);
@@ -125,7 +125,7 @@ class RaftProcessesTest {
     }
 
     @Test
-    void whatANodeKeepsIsRemovedWithTheGroup() throws Exception {
+    void closingGroupDeletesNodeData() throws Exception {
         Path data = group.dataOf("n0");
         group.start("n0");
         assertThat(Files.isDirectory(data)).isTrue();
