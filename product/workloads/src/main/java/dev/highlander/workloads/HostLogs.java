@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses among the archived logs of one host program. Where the archive has nothing, the pod or the history may: the program may have printed nothing,
- * its log may have been deleted, or version 0.7.0 may have started it. Each {@code fallback} reads there.
+ * Chooses among the archived logs of one host program. A result is empty where the archive has nothing, but the pod or the history may: the program may
+ * have printed nothing, its log may have been deleted, or version 0.7.0 may have started it. Where the archive cannot be read, {@code excerpt} stands in.
  */
 record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
     /** The output of all attempts within the part's times. */
-    Log ofAllAttempts(Supplier<Log> fallback) {
+    Optional<Log> ofAllAttempts() {
         Map<String, String> filter = times();
         part.pod().ifPresent(pod -> filter.put("pod", pod));
         Listing found = archive.list("", filter);
@@ -37,18 +37,18 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
         }
         if (found.entries().isEmpty() && notes.isEmpty() && part.until().isEmpty()
                 && archive.list("", Map.of("limit", "1")).entries().isEmpty()) {
-            return fallback.get();
+            return Optional.empty();
         }
-        return withNotes(notes, read(found.entries(), found.entries().size() > 1));
+        return Optional.of(withNotes(notes, read(found.entries(), found.entries().size() > 1)));
     }
 
-    /** The log of an attempt that the history has. {@code excerpt} reads the history alone. */
-    Log ofAttempt(Attempt attempt, Supplier<Log> fallback, Supplier<Log> excerpt) {
+    /** The log of an attempt that the history has. */
+    Optional<Log> ofAttempt(Attempt attempt, Supplier<Log> excerpt) {
         Listing found = archive.list(attempt.server(), Map.of("attempt", attempt.id()));
         if (!found.entries().isEmpty()) {
-            return read(found.entries(), false);
+            return Optional.of(read(found.entries(), false));
         }
-        return found.problems().isEmpty() ? fallback.get() : standIn(found, excerpt);
+        return found.problems().isEmpty() ? Optional.empty() : Optional.of(standIn(found, excerpt));
     }
 
     /** The log of a run that has left the history, whose attempts are known only if they have printed something. */
@@ -63,23 +63,23 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
     }
 
     /** A worker's last log, other than those of its present attempts. {@code saved} is its last recorded exit. */
-    Log ofEarlierStart(Set<String> presentAttempts, RunHistory.Exit saved, Supplier<Log> fallback) {
+    Optional<Log> ofEarlierStart(Set<String> presentAttempts, RunHistory.Exit saved, Supplier<Log> excerpt) {
         Map<String, String> filter = new TreeMap<>(Map.of("limit", Integer.toString(presentAttempts.size() + 1)));
         part.pod().ifPresent(pod -> filter.put("pod", pod));
         Listing found = archive.list("", filter);
         Entry last = found.entries().reversed().stream()
                 .filter(entry -> !presentAttempts.contains(entry.log().attemptId())).findFirst().orElse(null);
         if (last == null) {
-            return found.problems().isEmpty() ? fallback.get() : standIn(found, fallback);
+            return found.problems().isEmpty() ? Optional.empty() : Optional.of(standIn(found, excerpt));
         }
         boolean exited = last.log().attemptId().equals(saved.id());
         Log log = withNotes(found.problems(), read(List.of(last), !exited));
         if (!exited) {
-            return log;
+            return Optional.of(log);
         }
-        return new Log(log.pod(), 1, new SequenceInputStream(log.text(),
-                ArchivedOutput.note(Timestamps.orEpoch(saved.time()), WorkloadLogs.describe(saved),
-                        part.timestamps())));
+        InputStream exitNote = ArchivedOutput.note(Timestamps.orEpoch(saved.time()), WorkloadLogs.describe(saved),
+                part.timestamps());
+        return Optional.of(new Log(log.pod(), 1, new SequenceInputStream(log.text(), exitNote)));
     }
 
     private Log standIn(Listing found, Supplier<Log> excerpt) {

@@ -1,47 +1,35 @@
 package dev.highlander.workloads;
 
-import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.history.HolderHistory;
-import dev.highlander.workloads.history.Tenure;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
-import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
-import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.Loggable;
-import io.fabric8.kubernetes.client.dsl.TailPrettyLoggable;
-import io.fabric8.kubernetes.client.dsl.TimeTailPrettyLoggable;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Reads the logs of workloads' pods. */
+/** Reads the logs of workloads, from the first source that has them. */
 public final class WorkloadLogs {
-    private static final Logger log = LoggerFactory.getLogger(WorkloadLogs.class);
+    /**
+     * In order of preference: the archive that servers keep of a host program's output, the pod's log on its node, and
+     * the last lines that the workload's history has saved.
+     */
+    private static final List<Source> SOURCES = List.of(LogLookup::openFromArchive, LogLookup::openFromPod,
+            LogLookup::openFromHistory);
     private static final int MAX_LISTED = 200;
 
     private final KubernetesClient client;
@@ -51,6 +39,10 @@ public final class WorkloadLogs {
     private final HolderHistory holders;
     private final Predicate<WorkloadKey> isHostProgram;
     private final InstantSource clock;
+
+    private interface Source {
+        Optional<Log> open(LogLookup lookup);
+    }
 
     WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records, RunStore runs,
             HolderHistory holders, Predicate<WorkloadKey> isHostProgram, InstantSource clock) {
@@ -64,14 +56,14 @@ public final class WorkloadLogs {
     }
 
     /**
-     * Which part of it is wanted.
+     * Selects a log, and the lines to read from it.
      *
-     * @param pod of which pod; if left out the holder of the guard's lease, or else the newest
-     * @param container of which container; the workload's own if left out
-     * @param previous whether that of the container before this one, which has ended; if its pod is gone, the lines that were saved
-     * @param tail only so many lines from the end
-     * @param last only lines of the last so many seconds
-     * @param since only lines from that second on; of no account beside {@code last}
+     * @param pod the pod's name; by default the holder of the guard's lease, or else the newest
+     * @param container the container's name; by default the workload's own
+     * @param previous whether to read the container's previous instance; if its pod is gone, the lines that were saved
+     * @param tail only this many lines from the end
+     * @param last only the lines of this many past seconds
+     * @param since only lines from that second on; ignored if {@code last} is given
      * @param timestamps whether each line begins with its time
      * @param until only lines before that time; for host programs
      * @param allAttempts whether a host program's earlier attempts count too
@@ -108,18 +100,22 @@ public final class WorkloadLogs {
      * @throws io.fabric8.kubernetes.client.KubernetesClientException if the cluster has no such log, or does not answer
      */
     public Log open(WorkloadKey key, Part part) {
-        HostLogs host = hostLogs(key, part);
-        if (host != null && !part.previous && (part.allAttempts || part.until.isPresent())) {
-            return host.ofAllAttempts(() -> ofLastAttempt(key, part));
+        HostLogs archive = findArchive(key, part);
+        if (archive != null && !part.previous && (part.allAttempts || part.until.isPresent())) {
+            Optional<Log> allAttempts = archive.ofAllAttempts();
+            if (allAttempts.isPresent()) {
+                return allAttempts.get();
+            }
         }
-        return ofLastAttempt(key, part);
-    }
-
-    private Log ofLastAttempt(WorkloadKey key, Part part) {
-        Optional<Attempt> ofRun = key.kind() == WorkloadKind.CRON_JOB && part.container.isEmpty()
-                ? new RunLogs(runs, key).last(part.pod, part.previous)
-                : Optional.empty();
-        return ofRun.map(attempt -> ofAttempt(key, attempt, part)).orElseGet(() -> ofPod(key, part));
+        if (key.kind() == WorkloadKind.CRON_JOB && part.container.isEmpty()) {
+            Optional<Attempt> last = new RunLogs(runs, key).last(part.pod, part.previous);
+            if (last.isPresent()) {
+                return openAttempt(key, last.get(), part);
+            }
+        }
+        LogLookup lookup = new LatestLogLookup(key, findArchive(key, part), () -> podsOf.apply(key), records, holders,
+                new LogReader(client, part));
+        return openFirst(SOURCES, lookup);
     }
 
     /**
@@ -134,13 +130,13 @@ public final class WorkloadLogs {
         try {
             found = new RunLogs(runs, key).find(run, attempt);
         } catch (OrderRefusedException e) {
-            HostLogs host = hostLogs(key, part);
-            if (host == null) {
+            HostLogs archive = findArchive(key, part);
+            if (archive == null) {
                 throw e;
             }
-            return host.ofOldRun(run, attempt, e);
+            return archive.ofOldRun(run, attempt, e);
         }
-        return ofAttempt(key, found, part);
+        return openAttempt(key, found, part);
     }
 
     /** A host program's archived {@code logs}, the newest first, and the {@code problems} with reading them, as a JSON tree. */
@@ -149,8 +145,9 @@ public final class WorkloadLogs {
         run.ifPresent(name -> filter.put("run", name));
         until.ifPresent(time -> filter.put("until", time.toString()));
         LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
-        return Map.of("problems", found.problems(), "logs",
-                found.entries().reversed().stream().limit(MAX_LISTED).map(WorkloadLogs::listed).toList());
+        List<LogArchiveClient.Entry> newestFirst = found.entries().reversed();
+        List<Map<String, Object>> logs = newestFirst.stream().limit(MAX_LISTED).map(WorkloadLogs::toJson).toList();
+        return Map.of("problems", found.problems(), "logs", logs);
     }
 
     /** The same for all logs that were written to since some time. For a host program, {@code now} is the time before they were listed. */
@@ -162,11 +159,11 @@ public final class WorkloadLogs {
         Map<String, String> filter = new TreeMap<>(Map.of("since", since.toString()));
         run.ifPresent(name -> filter.put("run", name));
         LogArchiveClient.Listing found = new LogArchiveClient(client, key).list("", filter);
-        return Map.of("now", now.toString(), "problems", found.problems(), "logs",
-                found.entries().reversed().stream().map(WorkloadLogs::listed).toList());
+        List<Map<String, Object>> logs = found.entries().reversed().stream().map(WorkloadLogs::toJson).toList();
+        return Map.of("now", now.toString(), "problems", found.problems(), "logs", logs);
     }
 
-    private static Map<String, Object> listed(LogArchiveClient.Entry entry) {
+    private static Map<String, Object> toJson(LogArchiveClient.Entry entry) {
         ArchivedLog named = entry.log();
         return Map.of("server", entry.server(), "id", entry.folder(), "run", named.run(), "pod", named.pod(), "attempt",
                 named.attemptId(), "startedAt", named.startedAt().toString(), "firstPage", entry.firstSegment() + 1,
@@ -191,12 +188,15 @@ public final class WorkloadLogs {
     }
 
     private static String podOfArchived(WorkloadKey key, String id) {
-        return ArchivedLog.parse(id)
-                .orElseThrow(() -> new OrderRefusedException("id: expected that of one of the logs of " + key)).pod();
+        Optional<ArchivedLog> archived = ArchivedLog.parse(id);
+        if (archived.isEmpty()) {
+            throw new OrderRefusedException("id: expected that of one of the logs of " + key);
+        }
+        return archived.get().pod();
     }
 
     /** Null unless the part is of a host program, whose servers archive its output. */
-    private @Nullable HostLogs hostLogs(WorkloadKey key, Part part) {
+    private @Nullable HostLogs findArchive(WorkloadKey key, Part part) {
         if (isHostProgram.test(key) && part.container.orElse("main").equals("main")) {
             return new HostLogs(new LogArchiveClient(client, key), part, clock.instant());
         }
@@ -207,120 +207,28 @@ public final class WorkloadLogs {
         return null;
     }
 
-    private Log ofAttempt(WorkloadKey key, Attempt attempt, Part part) {
-        HostLogs host = hostLogs(key, part);
-        if (host == null) {
-            return fromPodOrHistory(key, attempt, part);
-        }
-        return host.ofAttempt(attempt, () -> fromPodOrHistory(key, attempt, part),
-                () -> fromHistory(key, attempt, part));
+    private Log openAttempt(WorkloadKey key, Attempt attempt, Part part) {
+        LogLookup lookup = new AttemptLogLookup(attempt, findArchive(key, part), () -> podsOf.apply(key),
+                new RunLogs(runs, key), () -> isHostProgram.test(key), new LogReader(client, part));
+        return openFirst(SOURCES, lookup);
     }
 
-    private Log fromPodOrHistory(WorkloadKey key, Attempt attempt, Part part) {
-        Optional<Pod> pod = podsOf.apply(key).stream().filter(
-                each -> Attempts.of(each, Optional.empty()).stream().anyMatch(shown -> shown.id().equals(attempt.id())))
-                .filter(each -> !attempt.result().hasEnded() || !each.isMarkedForDeletion()).findFirst();
-        try {
-            if (pod.isPresent()) {
-                return new Log(attempt.pod(), 1,
-                        read(pod.get(), attempt.container(), Attempts.hasPreviousLog(pod.get(), attempt), part));
+    /** Tries the sources after the archive, for when that cannot be read. */
+    static Log openWithoutArchive(LogLookup lookup) {
+        return openFirst(SOURCES.subList(1, SOURCES.size()), lookup);
+    }
+
+    private static Log openFirst(List<Source> sources, LogLookup lookup) {
+        for (Source source : sources) {
+            Optional<Log> log = source.open(lookup);
+            if (log.isPresent()) {
+                return log.get();
             }
-        } catch (KubernetesClientException e) {
-            if (!attempt.result().hasEnded() || part.container.isPresent()) {
-                throw e;
-            }
-            log.debug("using the kept output pod={} error=\"{}\"", attempt.pod(), e.getMessage());
         }
-        if (part.container.filter(name -> !name.equals(attempt.container())).isPresent()) {
-            throw new OrderRefusedException("pod " + attempt.pod() + " is gone, and only the output of its container "
-                    + attempt.container() + " was kept");
-        }
-        try {
-            return fromHistory(key, attempt, part);
-        } catch (OrderRefusedException e) {
-            throw isHostProgram.test(key)
-                    ? new OrderRefusedException("the attempt of " + attempt.startedAt()
-                            + " has no log: it printed nothing, or its log has been deleted")
-                    : e;
-        }
-    }
-
-    private Log fromHistory(WorkloadKey key, Attempt attempt, Part part) {
-        return new Log(attempt.pod(), 1, text(new RunLogs(runs, key).keptOutput(attempt), List.of(), part));
-    }
-
-    private Log ofPod(WorkloadKey key, Part part) {
-        HostLogs host = hostLogs(key, part);
-        List<Attempt> present = podsOf.apply(key).stream()
-                .filter(pod -> part.pod.map(pod.getMetadata().getName()::equals).orElse(true))
-                .flatMap(pod -> Attempts.current(pod).stream()).toList();
-        if (host == null || key.kind() != WorkloadKind.PROCESS || (!part.previous && !present.isEmpty())) {
-            return fromPodOrLastExit(key, part);
-        }
-        Set<String> running = present.stream().filter(attempt -> !attempt.result().hasEnded()).map(Attempt::id)
-                .collect(Collectors.toSet());
-        return host.ofEarlierStart(running, records.history(key).lastExit(), () -> fromPodOrLastExit(key, part));
+        throw new OrderRefusedException(lookup.explainMissingLog());
     }
 
     static String describe(RunHistory.Exit exit) {
         return "pod " + exit.pod() + " exited with code " + exit.exitCode() + " at " + exit.time();
-    }
-
-    private Log fromPodOrLastExit(WorkloadKey key, Part part) {
-        RunHistory.Exit saved = records.history(key).lastExit();
-        List<Pod> pods = key.kind() == WorkloadKind.PROCESS
-                ? podsOf.apply(key).stream().sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
-                        .sorted(Comparator.comparing((Pod pod) -> !new PodFacts(pod).ready())
-                                .thenComparing(pod -> !pod.getMetadata().getName().equals(saved.pod())))
-                        .toList()
-                : podsOf.apply(key).stream()
-                        .sorted(Comparator.comparing((Pod pod) -> new PodFacts(pod).label(PodLayout.ROLE_LABEL))
-                                .thenComparing(pod -> String.valueOf(pod.getMetadata().getCreationTimestamp()))
-                                .reversed())
-                        .toList();
-        Set<String> running = holders.of(key).tenures().stream()
-                .filter(tenure -> tenure.state() == Tenure.State.ONGOING).map(Tenure::pod).collect(Collectors.toSet());
-        Predicate<Pod> holds = pod -> GuardedPod.isGuarded(pod.getSpec())
-                && running.contains(pod.getMetadata().getName());
-        Optional<Pod> found = Stream.concat(pods.stream().filter(holds), pods.stream())
-                .filter(pod -> part.pod.isEmpty() || part.pod.get().equals(pod.getMetadata().getName())).findFirst();
-        boolean ofMain = part.container.isEmpty()
-                || part.container.equals(found.map(pod -> new PodFacts(pod).mainName()));
-        boolean nodeLacksIt = part.previous
-                ? found.filter(pod -> new PodFacts(pod).restartsInPlace() > 0).isEmpty()
-                : found.filter(pod -> Attempts.current(pod).isPresent() || Attempts.lastEnded(pod).isPresent())
-                        .isEmpty();
-        if (!saved.id().isEmpty() && ofMain && nodeLacksIt && part.pod.map(saved.pod()::equals).orElse(true)) {
-            String ending = saved.time() + " highlander: " + describe(saved);
-            return new Log(saved.pod(), pods.size(), text(saved.log(), List.of(ending), part));
-        }
-        Pod chosen = found
-                .orElseThrow(() -> new OrderRefusedException(pods.isEmpty()
-                        ? key + " has no pod at the moment, so there is no log"
-                        : key + " has no pod " + part.pod.orElseThrow() + "; it has "
-                                + String.join(", ", pods.stream().map(pod -> pod.getMetadata().getName()).toList())));
-        String container = Attempts.lastEnded(chosen).map(Attempt::container).orElse(new PodFacts(chosen).mainName());
-        return new Log(chosen.getMetadata().getName(), pods.size(), read(chosen, container, part.previous, part),
-                holds.test(chosen) ? "holder" : GuardedPod.isAtGate(chosen) ? "standby" : "");
-    }
-
-    private InputStream read(Pod pod, String defaultContainer, boolean previous, Part part) {
-        var container = client.pods().resource(pod).inContainer(part.container.orElse(defaultContainer));
-        var form = part.timestamps ? container.usingTimestamps() : container;
-        TimeTailPrettyLoggable life = previous ? form.terminated() : form;
-        TailPrettyLoggable span = part.last.isPresent()
-                ? life.sinceSeconds(part.last.get())
-                : part.since.isPresent() ? life.sinceTime(part.since.get().toString()) : life;
-        Loggable lines = part.tail.isPresent() ? span.tailingLines(part.tail.get()) : span;
-        return lines.withReadyWaitTimeout(0).getLogInputStream();
-    }
-
-    private static InputStream text(String saved, List<String> ending, Part part) {
-        List<String> lines = Stream.of(saved.split("\n", -1)).filter(line -> !line.isEmpty()).toList();
-        Stream<String> tail = lines.stream().skip(Math.max(0, lines.size() - part.tail.orElse(lines.size())));
-        String text = Stream.concat(tail, ending.stream())
-                .map(line -> (part.timestamps ? line : line.substring(line.indexOf(' ') + 1)) + "\n")
-                .collect(Collectors.joining());
-        return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
 }
