@@ -8,8 +8,9 @@ import java.util.Optional;
 /**
  * The part of Kubernetes' VolumeAttachment that the guard needs. The image leaves out that kind's model.
  *
- * @param detach it does nothing if the volume is attached without a finalizer. The external-attacher does that for a driver that has no detach
- * @param detachingSince by the API server's clock
+ * @param detach {@code DOES_NOTHING} if the volume is attached without a finalizer, which is how the external-attacher
+ *        treats a driver that cannot detach; otherwise {@code BY_DRIVER}
+ * @param detachingSince when the attachment's deletion was requested, by the API server's clock
  * @param detachError the driver's last error; empty if there was none
  */
 public record VolumeAttachment(String name, String uid, PodVolume.Detach detach, Optional<Instant> detachingSince,
@@ -21,11 +22,15 @@ public record VolumeAttachment(String name, String uid, PodVolume.Detach detach,
     }
 
     public static VolumeAttachment of(JsonNode object) {
-        return new VolumeAttachment(object.at("/metadata/name").asText(), object.at("/metadata/uid").asText(),
-                object.at("/status/attached").asBoolean() && object.at("/metadata/finalizers").isEmpty()
-                        ? PodVolume.Detach.DOES_NOTHING
-                        : PodVolume.Detach.BY_DRIVER,
-                Timestamps.parse(object.at("/metadata/deletionTimestamp").asText()),
-                object.at("/status/detachError/message").asText());
+        String name = object.at("/metadata/name").asText();
+        String uid = object.at("/metadata/uid").asText();
+        boolean attached = object.at("/status/attached").asBoolean();
+        boolean hasFinalizer = !object.at("/metadata/finalizers").isEmpty();
+        PodVolume.Detach detach = attached && !hasFinalizer
+                ? PodVolume.Detach.DOES_NOTHING
+                : PodVolume.Detach.BY_DRIVER;
+        Optional<Instant> detachingSince = Timestamps.parse(object.at("/metadata/deletionTimestamp").asText());
+        String detachError = object.at("/status/detachError/message").asText();
+        return new VolumeAttachment(name, uid, detach, detachingSince, detachError);
     }
 }

@@ -60,9 +60,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     Supervision run(CronState cached) {
         recorder.observe(snapshot.scope(), snapshot.observed().jobs(), cached.pods());
         Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
-        return cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))
-                ? rewind(cached, cursor)
-                : applyDueActions(cached);
+        if (cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))) {
+            return rewind(cached, cursor);
+        }
+        return applyDueActions(cached);
     }
 
     /**
@@ -70,24 +71,25 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
      * server's clock decides, which a dry run shows.
      */
     private Supervision rewind(CronState state, Instant cursor) {
-        Instant serverTime = Timestamps
-                .parse(leader.api().dryRun(Run.manual(state.cron())).getMetadata().getCreationTimestamp())
-                .orElse(cursor);
+        Job dryRun = leader.api().dryRun(Run.manual(state.cron()));
+        Instant serverTime = Timestamps.parse(dryRun.getMetadata().getCreationTimestamp()).orElse(cursor);
         if (!cursor.isAfter(serverTime.plus(CronRules.MAX_CLOCK_SKEW))) {
-            return new Supervision(
-                    Optional.of(Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
-                            + " is behind the API server's, so no run starts before it shows " + cursor
-                            + "; set it, or run `highlander step-down`")),
-                    Optional.empty());
+            Fault skew = Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
+                    + " is behind the API server's, so no run starts before it shows " + cursor
+                    + "; set it, or run `highlander step-down`");
+            return new Supervision(Optional.of(skew), Optional.empty());
         }
         Instant now = Collections.max(List.of(state.now(), serverTime)).truncatedTo(ChronoUnit.SECONDS);
-        RunHistory.Schedule schedule = state.history().schedule();
-        save(state, snapshot.record(), state.history().with(Backlogs.upTo(state.history().backlog(), now))
-                .with(new RunHistory.Schedule(schedule.expression(), schedule.timeZone(), now.toString(), "")));
+        RunHistory history = state.history();
+        RunHistory.Schedule schedule = history.schedule();
+        Backlog backlog = Backlogs.upTo(history.backlog(), now);
+        RunHistory.Schedule rewound = new RunHistory.Schedule(schedule.expression(), schedule.timeZone(),
+                now.toString(), "");
+        save(state, snapshot.record(), history.with(backlog).with(rewound));
         records.discardImport(snapshot.key());
         leader.events().warning(snapshot, Reason.ClockSkew,
                 "a clock that was ahead had moved the schedule to " + cursor + "; it continues from " + now);
-        return again(Plan.SOON);
+        return requeueAfter(Plan.SOON);
     }
 
     private Supervision applyDueActions(CronState cached) {
@@ -97,35 +99,32 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         }
         if (isCacheEnough(expected.action.get(), cached.runs().size())) {
             HasMetadata _ = apply(cached, snapshot.record(), expected.action.get());
-            return again(Plan.SOON);
+            return requeueAfter(Plan.SOON);
         }
+        return applyFromFreshLists(cached);
+    }
+
+    /** Lists the Jobs and pods once, and then applies actions for as long as these lists can be trusted. */
+    private Supervision applyFromFreshLists(CronState cached) {
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope(), cache::intern));
         List<Pod> pods = IndexedPods.of(leader.reader().list(Pod.class, snapshot.scope(), cache::intern));
         CronJob cron = cached.cron();
-        boolean podsAreStale = false;
+        CronAction previous = null;
         for (int i = 0; i < MAX_ACTIONS; i++) {
             Optional<WorkloadRecord> record = records.record(snapshot.key());
-            CronState state = new CronState(cron,
-                    cache.withAttempts(jobs, pods).stream().map(Run::new).toList(), pods,
-                    records.cronHistory(snapshot.key(), record, cron),
-                    Set.of(), clock.instant(), cached.defaultZone());
-            // One list serves for several deletions, as when a corrected spec replaces many stuck runs.
-            if (podsAreStale && !(CronRules.decide(state).orElse(null) instanceof CronAction.Delete(Job _, String _))) {
+            List<Run> runs = cache.withAttempts(jobs, pods).stream().map(Run::new).toList();
+            RunHistory history = records.cronHistory(snapshot.key(), record, cron);
+            CronState state = new CronState(cron, runs, pods, history, Set.of(), clock.instant(), cached.defaultZone());
+            if (previous != null && mustRelistPods(previous, state)) {
                 break;
             }
             Decision decision = decide(state, ConcurrencyGroup::take);
-            CronAction action = decision.action.orElse(null);
-            if (action == null) {
-                return idle(state, decision);
+            Optional<Supervision> postponed = postponeIfNotReady(state, record, decision);
+            if (postponed.isPresent()) {
+                return postponed.get();
             }
-            if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
-                return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
-                        Optional.of(WHILE_ACTIVE));
-            }
-            if (action instanceof CronAction.Create(Job job, String _) && restsOnStaleRecord(state, job, record)) {
-                return again(Plan.SOON);
-            }
+            CronAction action = decision.action.orElseThrow();
             HasMetadata result;
             try {
                 result = apply(state, record, action);
@@ -136,17 +135,47 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 return makeRoom(state, record, e);
             }
             refusals.reset(snapshot.key());
-            podsAreStale = removesPods(action);
-            if (podsAreStale && !(result instanceof Job && result.isMarkedForDeletion())) {
+            boolean jobIsTerminating = result instanceof Job && result.isMarkedForDeletion();
+            if (removesPods(action) && !jobIsTerminating) {
                 break; // the pods have to be listed again
-            } else if (result instanceof Job job) {
+            }
+            if (result instanceof Job job) {
                 jobs.removeIf(old -> old.getMetadata().getUid().equals(job.getMetadata().getUid()));
                 jobs.add(job);
             } else {
                 cron = (CronJob) result;
             }
+            previous = action;
         }
-        return again(Plan.SOON);
+        return requeueAfter(Plan.SOON);
+    }
+
+    /**
+     * An action that removes pods outdates their list. It still serves for deleting more Jobs, as when a corrected spec
+     * replaces many stuck runs.
+     */
+    private static boolean mustRelistPods(CronAction previous, CronState state) {
+        if (!removesPods(previous)) {
+            return false;
+        }
+        CronAction next = CronRules.decide(state).orElse(null);
+        return !(next instanceof CronAction.Delete(Job _, String _));
+    }
+
+    /** Returns when to try again; empty if there is an action, and it can be applied now. */
+    private Optional<Supervision> postponeIfNotReady(CronState state, Optional<WorkloadRecord> record,
+            Decision decision) {
+        CronAction action = decision.action.orElse(null);
+        if (action == null) {
+            return Optional.of(idle(state, decision));
+        }
+        if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
+            return Optional.of(reportWriteFailure(RecordStore.OUTDATED_CRD));
+        }
+        if (action instanceof CronAction.Create(Job job, String _) && restsOnStaleRecord(state, job, record)) {
+            return Optional.of(requeueAfter(Plan.SOON));
+        }
+        return Optional.empty();
     }
 
     /**
@@ -165,15 +194,20 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
             return new Decision(action, Optional.empty());
         }
-        String group = state.group().orElseThrow();
-        Optional<Fault> waiting = obstacle.apply(new ConcurrencyGroup(group, snapshot.scope(), leader, cache), job)
-                .map(other -> Reason.WaitingForGroup.fault("Job " + job.getMetadata().getName()
-                        + " waits in concurrencyGroup " + group + " for " + other));
-        return new Decision(waiting.isEmpty() ? action : CronRules.decide(state, false), waiting);
+        String name = state.group().orElseThrow();
+        ConcurrencyGroup group = new ConcurrencyGroup(name, snapshot.scope(), leader, cache);
+        Optional<String> blocker = obstacle.apply(group, job);
+        if (blocker.isEmpty()) {
+            return new Decision(action, Optional.empty());
+        }
+        Fault waiting = Reason.WaitingForGroup.fault(
+                "Job " + job.getMetadata().getName() + " waits in concurrencyGroup " + name + " for " + blocker.get());
+        return new Decision(CronRules.decide(state, false), Optional.of(waiting));
     }
 
     private Supervision idle(CronState state, Decision decision) {
-        return new Supervision(decision.waiting, Optional.of(decision.waiting.isPresent() ? GROUP_POLL : sleep(state)));
+        Duration delay = decision.waiting.isPresent() ? GROUP_POLL : timeUntilWakeUp(state);
+        return new Supervision(decision.waiting, Optional.of(delay));
     }
 
     private static boolean removesPods(CronAction action) {
@@ -187,8 +221,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         if (scheduled == null || state.now().isBefore(scheduled.plus(state.delay()).plus(LATE))) {
             return false;
         }
-        return !records.read(leader.reader(), snapshot.key()).map(WorkloadRecord::getSpec)
-                .equals(cached.map(WorkloadRecord::getSpec));
+        Optional<WorkloadRecord> stored = records.read(leader.reader(), snapshot.key());
+        return !stored.map(WorkloadRecord::getSpec).equals(cached.map(WorkloadRecord::getSpec));
     }
 
     private boolean canStore(CronState state, RunHistory history) {
@@ -199,19 +233,22 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     /** A run matters more than the Job of a finished one, so those go first when the quota is full. */
     private Supervision makeRoom(CronState state, Optional<WorkloadRecord> record, KubernetesClientException refusal) {
         if (!refusals.lasts(snapshot.key(), state.now())) {
-            return again(QuotaRefusals.LAG);
+            return requeueAfter(QuotaRefusals.LAG);
         }
         Optional<CronAction> delete = CronRules.makeRoom(state);
         if (delete.isEmpty()) {
-            return new Supervision(Optional.of(Reason.WriteFailed.fault(ApiErrors.message(refusal))),
-                    Optional.of(WHILE_ACTIVE));
+            return reportWriteFailure(ApiErrors.message(refusal));
         }
         HasMetadata _ = apply(state, record, delete.get());
         refusals.reset(snapshot.key());
-        return again(Plan.SOON);
+        return requeueAfter(Plan.SOON);
     }
 
-    private static Supervision again(Duration delay) {
+    private static Supervision reportWriteFailure(String message) {
+        return new Supervision(Optional.of(Reason.WriteFailed.fault(message)), Optional.of(WHILE_ACTIVE));
+    }
+
+    private static Supervision requeueAfter(Duration delay) {
         return new Supervision(Optional.empty(), Optional.of(delay));
     }
 
@@ -230,14 +267,14 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 leader.events().warning(snapshot, Reason.MissedSchedule, message);
                 yield state.cron();
             }
-            case CronAction.Create(Job job, String cause) -> event(state, api.create(job), Reason.Created, cause);
+            case CronAction.Create(Job job, String cause) -> recordEvent(state, api.create(job), Reason.Created, cause);
             case CronAction.Admit(Job job) -> suspend(job, false, Marks.ADMITTED, state.now());
-            case CronAction.Complete(Job job) -> event(state, suspend(job, true, Run.COMPLETED, state.now()),
+            case CronAction.Complete(Job job) -> recordEvent(state, suspend(job, true, Run.COMPLETED, state.now()),
                     Reason.Completed, "its main container has succeeded, so it is suspended to stop its sidecars");
-            case CronAction.Stop(Job job) -> event(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
+            case CronAction.Stop(Job job) -> recordEvent(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
                     Reason.Stopping, "stopped on request");
             case CronAction.Delete(HasMetadata object, String cause) ->
-                event(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
+                recordEvent(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
             case CronAction.Publish(CronJobStatus status) ->
                 api.patchStatus(state.cron(),
                         JSON.createObjectNode().putNull("active").setAll(JSON.<ObjectNode>valueToTree(status)));
@@ -264,13 +301,13 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         return leader.api().patch(job, patch);
     }
 
-    private HasMetadata event(CronState state, HasMetadata object, Reason reason, String cause) {
+    private HasMetadata recordEvent(CronState state, HasMetadata object, Reason reason, String cause) {
         leader.events().normal(snapshot, state.cron(), reason,
                 object.getKind() + " " + object.getMetadata().getName() + ": " + cause);
         return object;
     }
 
-    private Duration sleep(CronState state) {
+    private Duration timeUntilWakeUp(CronState state) {
         Instant now = clock.instant();
         List<Run> unfinished = state.unfinished();
         List<Instant> wakeUps = new ArrayList<>();
