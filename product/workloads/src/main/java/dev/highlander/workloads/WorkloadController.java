@@ -2,6 +2,7 @@ package dev.highlander.workloads;
 
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
@@ -29,11 +30,14 @@ import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +53,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -174,13 +179,16 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Replaces the workloads of the config file. */
     public void configure(List<Workload> configured) {
-        if (!context.settings.singleServer() && configured.stream().flatMap(workload -> workload.spec().stream())
-                .anyMatch(spec -> spec.template().failsOver())) {
+        if (!context.settings.singleServer() && configured.stream().anyMatch(WorkloadController::failsOver)) {
             // Also on a standby, which must know the silent servers when it takes over.
             context.heartbeats.watch();
         }
         context.predecessors.configure(configured).forEach(this::changed);
         listener.changed();
+    }
+
+    private static boolean failsOver(Workload workload) {
+        return workload.spec().isPresent() && workload.spec().get().template().failsOver();
     }
 
     /** Says since when entries of the config file have been in force, if that is not when this controller got them. Call it before {@link #configure}. */
@@ -222,7 +230,8 @@ public final class WorkloadController implements AutoCloseable {
      * @param stillLeaderless asked before each write
      */
     public void markStatusUnknown(BooleanSupplier stillLeaderless) {
-        context.cache.resources().filter(context.cache::isOurs)
+        context.cache.resources()
+                .filter(context.cache::isOurs)
                 .takeWhile(_ -> term.isEmpty() && stillLeaderless.getAsBoolean())
                 .forEach(resource -> UnknownStatus.write(context.client, resource, context.clock.instant()));
     }
@@ -259,8 +268,12 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Reconciles some workloads again, because they have just come to this leader. No effect on a standby. */
     public void recheck(Predicate<WorkloadKey> some) {
-        term.ifPresent(leader -> Stream.concat(context.allKeys(), context.injected.keys()).filter(some).distinct()
-                .forEach(leader.queue()::enqueue));
+        LeaderTerm leader = term.orElse(null);
+        if (leader == null) {
+            return;
+        }
+        Stream<WorkloadKey> all = Stream.concat(context.allKeys(), context.injected.keys());
+        all.filter(some).distinct().forEach(leader.queue()::enqueue);
     }
 
     /** Every desired workload, whichever controller reconciles it. */
@@ -280,20 +293,29 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Whether the API server confirms that the tenant has no pod in this cluster. */
     public boolean vacant() {
-        return !occupied() && context.client.pods().inAnyNamespace().withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .withLabel(Marks.TENANT, context.settings.identity().tenant()).list().getItems().isEmpty();
+        if (occupied()) {
+            return false;
+        }
+        PodList pods = context.client.pods()
+                .inAnyNamespace()
+                .withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .withLabel(Marks.TENANT, context.settings.identity().tenant())
+                .list();
+        return pods.getItems().isEmpty();
     }
 
     /** Becomes a standby again, after the writes in flight. Pods keep running. Idempotent. */
     public synchronized void standDown() {
-        term.ifPresent(leader -> {
-            term = Optional.empty();
-            leader.close();
-            context.guards.clear();
-            context.statuses.leading(false);
-            context.desired.evacuate(false);
-            listener.changed();
-        });
+        LeaderTerm leader = term.orElse(null);
+        if (leader == null) {
+            return;
+        }
+        term = Optional.empty();
+        leader.close();
+        context.guards.clear();
+        context.statuses.leading(false);
+        context.desired.evacuate(false);
+        listener.changed();
     }
 
     /** The status of every workload, in the order of their keys; complete only once {@link #synced}. */
@@ -308,13 +330,17 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The status of the workloads that {@code inject} has guarded, in the order of their keys. The controller only follows their Leases. */
     public List<WorkloadReport> injectedReports() {
-        return context.injected.keys().sorted().flatMap(key -> context.injectedReports.of(key).stream()).toList();
+        List<WorkloadReport> reports = new ArrayList<>();
+        for (WorkloadKey key : context.injected.keys().sorted().toList()) {
+            context.injectedReports.of(key).ifPresent(reports::add);
+        }
+        return Collections.unmodifiableList(reports);
     }
 
     /** The {@link #reports} of the workloads with one name, in any namespace. */
     public List<WorkloadReport> reports(String name) {
-        return context.desired.unsortedKeys().filter(key -> key.name().equals(name)).distinct().sorted()
-                .map(context.reports::of).toList();
+        Stream<WorkloadKey> named = context.desired.unsortedKeys().filter(key -> key.name().equals(name));
+        return named.distinct().sorted().map(context.reports::of).toList();
     }
 
     /** Everything that is known of one workload, from memory. */
@@ -324,8 +350,8 @@ public final class WorkloadController implements AutoCloseable {
 
     /** How far a declared workload has followed its spec, from memory. The result's type is no API. */
     public RolloutRules progress(WorkloadKey key) {
-        return new RolloutRules(context.snapshots.readOrBare(key, OptionalLong.empty()),
-                context.reports.of(key).status());
+        Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
+        return new RolloutRules(snapshot, context.reports.of(key).status());
     }
 
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */
@@ -353,19 +379,23 @@ public final class WorkloadController implements AutoCloseable {
     public Map<String, Object> nodeLoss(String node) {
         NodeLossReader reader = new NodeLossReader(context.client, context.verdicts.reader());
         List<String> nodes = reader.nodes();
-        Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node,
-                context.guardTargets(),
-                _ -> context.asController(),
-                key -> context.snapshots.readOrBare(key, OptionalLong.empty()).rendering().map(Rendering::spec)
-                        .map(spec -> ((ProcessSpec) spec).nodeLossPolicy()));
+        String lostNode = node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node;
+        Optional<NodeLoss> loss = reader.read(lostNode, context.guardTargets(), _ -> context.asController(),
+                this::findNodeLossPolicy);
         return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
+    }
+
+    private Optional<NodeLossPolicy> findNodeLossPolicy(WorkloadKey process) {
+        Snapshot snapshot = context.snapshots.readOrBare(process, OptionalLong.empty());
+        return snapshot.rendering().map(rendering -> ((ProcessSpec) rendering.spec()).nodeLossPolicy());
     }
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
-        return new WorkloadInspection(context.reports.of(key), snapshot.rendering().map(Rendering::spec),
-                snapshot.observed().pods(),
-                CronStrategy.state(snapshot), snapshot.history().lastExit(), context.holders.of(key));
+        WorkloadReport report = context.reports.of(key);
+        Optional<WorkloadSpec> spec = snapshot.rendering().map(Rendering::spec);
+        return new WorkloadInspection(report, spec, snapshot.observed().pods(), CronStrategy.state(snapshot),
+                snapshot.history().lastExit(), context.holders.of(key));
     }
 
     /** Whether an object is this tenant's, or was created for one of its workloads. An object that is not cached is judged by its name. */
@@ -383,17 +413,20 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The custom resources that this tenant neither serves nor takes a spec from. */
     public List<WorkloadResource> foreignResources() {
-        return context.cache.resources().filter(
-                resource -> !context.cache.isOurs(resource) && context.desired.referrers(resource.key()).isEmpty())
-                .toList();
+        return context.cache.resources().filter(this::isForeign).toList();
+    }
+
+    private boolean isForeign(WorkloadResource resource) {
+        return !context.cache.isOurs(resource) && context.desired.referrers(resource.key()).isEmpty();
     }
 
     /** Every pod of this tenant, also those of injected workloads. */
     public List<Pod> pods() {
-        return Stream
-                .concat(context.cache.pods(), context.injected.keys().flatMap(key -> context.injected.get(key).stream())
-                        .flatMap(workload -> workload.pods().stream()))
-                .toList();
+        List<Pod> pods = new ArrayList<>(context.cache.pods().toList());
+        for (WorkloadKey key : context.injected.keys().toList()) {
+            context.injected.get(key).ifPresent(workload -> pods.addAll(workload.pods()));
+        }
+        return Collections.unmodifiableList(pods);
     }
 
     /** Operator commands, which a standby accepts too. */
@@ -412,7 +445,7 @@ public final class WorkloadController implements AutoCloseable {
     public Optional<Set<String>> hostOnlyNamespaces() {
         Set<String> namespaces = new TreeSet<>();
         for (WorkloadKey key : context.desired.unsortedKeys().toList()) {
-            WorkloadSpec spec = context.desired.declared(key).valid().flatMap(Workload::spec).orElse(null);
+            WorkloadSpec spec = findDeclaredSpec(key);
             if (spec != null && !spec.template().isHostProgram()) {
                 return Optional.empty();
             }
@@ -428,8 +461,8 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The same, and reports the server's present problems with their causes. */
     public Notifier.Status sendNotifications(Sender sender, Map<ServerProblem, String> problems) {
-        return term.flatMap(LeaderTerm::notifier).map(notifier -> notifier.tick(sender, problems))
-                .orElse(Notifier.Status.STANDBY);
+        Optional<Notifier> notifier = term.flatMap(LeaderTerm::notifier);
+        return notifier.isPresent() ? notifier.get().tick(sender, problems) : Notifier.Status.STANDBY;
     }
 
     /** The logs of workloads. */
@@ -439,8 +472,13 @@ public final class WorkloadController implements AutoCloseable {
     }
 
     private boolean isHostProgram(WorkloadKey key) {
-        return context.desired.declared(key).valid().flatMap(Workload::spec)
-                .filter(spec -> spec.template().isHostProgram()).isPresent();
+        WorkloadSpec spec = findDeclaredSpec(key);
+        return spec != null && spec.template().isHostProgram();
+    }
+
+    private @Nullable WorkloadSpec findDeclaredSpec(WorkloadKey key) {
+        Optional<Workload> workload = context.desired.declared(key).valid();
+        return workload.flatMap(Workload::spec).orElse(null);
     }
 
     /** How many workloads failed their last reconciliation; zero on a standby. */
@@ -499,18 +537,23 @@ public final class WorkloadController implements AutoCloseable {
     }
 
     private void restoreTimelines() {
-        context.holders.synced(key -> context.desired.isDeclared(key) || context.injected.isKnown(key)
-                || context.timelines.get(key).isPresent(), context.timelines.all());
+        context.holders.synced(this::isKnown, context.timelines.all());
         context.timelines.restored();
+    }
+
+    private boolean isKnown(WorkloadKey key) {
+        return context.desired.isDeclared(key) || context.injected.isKnown(key)
+                || context.timelines.get(key).isPresent();
     }
 
     /** Informers call this before {@link #context} is set, but there is no term by then. */
     private void changed(WorkloadKey key) {
-        term.ifPresent(leader -> {
+        LeaderTerm leader = term.orElse(null);
+        if (leader != null) {
             context.predecessors.note(key);
             leader.enqueue(key);
             context.desired.referrers(key).forEach(leader.queue()::enqueue);
-        });
+        }
         listener.changed();
     }
 }

@@ -11,8 +11,10 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -45,13 +47,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Operator commands for single workloads, and the pause of the tenant. Any controller of the tenant accepts them: it changes the desired state, in the custom resource or in a
@@ -101,16 +104,20 @@ public final class WorkloadOrders {
     public String suspend(WorkloadKey key) {
         boolean already = isSuspended(declared(key));
         if (!already && desiredStates.entry(key).isPresent()) {
-            already = overrides.change(key, override -> new Overrides.Entry(true, override.restartedAt())).suspended();
+            Overrides.Entry before = overrides.change(key, entry -> new Overrides.Entry(true, entry.restartedAt()));
+            already = before.suspended();
         } else if (!already) {
             patch(key, JsonNodeFactory.instance.objectNode().put("suspend", true));
         }
-        return key + (already ? " was suspended already" : " is suspended: " + switch (key.kind()) {
+        if (already) {
+            return key + " was suspended already";
+        }
+        return key + " is suspended: " + switch (key.kind()) {
             case PROCESS -> "its pod ends";
             case CRON_JOB -> "no more runs start; an active one may finish";
             case SERVICE -> "its pods end, its Service stays";
             case PERSISTENT -> "its pods end, its volumes stay";
-        });
+        };
     }
 
     /** Starts a suspended workload. */
@@ -122,15 +129,16 @@ public final class WorkloadOrders {
                 throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
                         + " itself, which says `suspend: true`; remove that setting");
             }
-            suspended = overrides.change(key, override -> new Overrides.Entry(false, override.restartedAt()))
-                    .suspended();
+            Overrides.Entry before = overrides.change(key, entry -> new Overrides.Entry(false, entry.restartedAt()));
+            suspended = before.suspended();
         } else if (suspended) {
             patch(key, JsonNodeFactory.instance.objectNode().putNull("suspend"));
         }
-        return key + (suspended ? " is resumed" : " was not suspended")
-                + (overrides.pause(key).isPresent()
-                        ? "; it is still paused, and does not fail over until `highlander unpause`"
-                        : "");
+        String result = key + (suspended ? " is resumed" : " was not suspended");
+        if (overrides.pause(key).isPresent()) {
+            return result + "; it is still paused, and does not fail over until `highlander unpause`";
+        }
+        return result;
     }
 
     /** Keeps a declared or injected workload from being moved or replaced; its program runs on. The reason may be empty. */
@@ -138,15 +146,22 @@ public final class WorkloadOrders {
         if (desiredStates.declared(key) instanceof DesiredState.Absent && injected.of(key).isEmpty()) {
             throw new OrderRefusedException("nobody wants " + key);
         }
-        return key + addPause(Optional.of(key), reason).orElse(
-                " is paused: its program runs on, and it is not failed over, replaced or rolled out until `"
-                        + unpauseCommand(key) + "`; to stop it, suspend it");
+        Optional<Pause> earlier = addPause(Optional.of(key), reason);
+        if (earlier.isPresent()) {
+            return key + describeEarlierPause(earlier.get());
+        }
+        return key + " is paused: its program runs on, and it is not failed over, replaced or rolled out until `"
+                + unpauseCommand(key) + "`; to stop it, suspend it";
     }
 
     /** Pauses every present and future workload of the tenant. The reason may be empty. */
     public String pauseTenant(String reason) {
-        return tenant() + addPause(Optional.empty(), reason).orElse(
-                " is paused: its programs run on, and none is failed over, replaced or rolled out until `highlander unpause --all`");
+        Optional<Pause> earlier = addPause(Optional.empty(), reason);
+        if (earlier.isPresent()) {
+            return tenant() + describeEarlierPause(earlier.get());
+        }
+        return tenant()
+                + " is paused: its programs run on, and none is failed over, replaced or rolled out until `highlander unpause --all`";
     }
 
     /** Ends a workload's own pause, also one that was written on its Leases. The workload need not exist. */
@@ -173,14 +188,17 @@ public final class WorkloadOrders {
     /** Ends the tenant's pause; those of single workloads stay. */
     public String unpauseTenant() {
         Overrides.Removal removal = overrides.removePause(Optional.empty());
-        List<WorkloadKey> left = removal.pausedWorkloads();
-        String named = left.stream().limit(MAX_NAMED).map(WorkloadKey::toString).collect(Collectors.joining(", "))
-                + (left.size() > MAX_NAMED ? " and " + (left.size() - MAX_NAMED) + " more" : "");
-        return tenant()
+        String result = tenant()
                 + (removal.removed()
                         ? " is unpaused: failovers and changes that have waited go ahead"
-                        : " was not paused")
-                + (left.isEmpty() ? "" : "; still paused by name: " + named);
+                        : " was not paused");
+        List<WorkloadKey> left = removal.pausedWorkloads();
+        if (left.isEmpty()) {
+            return result;
+        }
+        List<String> named = left.stream().limit(MAX_NAMED).map(WorkloadKey::toString).toList();
+        String more = left.size() > MAX_NAMED ? " and " + (left.size() - MAX_NAMED) + " more" : "";
+        return result + "; still paused by name: " + String.join(", ", named) + more;
     }
 
     /** The tenant's pause, from memory. */
@@ -234,7 +252,7 @@ public final class WorkloadOrders {
 
     /** The same, with values for some of the cron job's {@code parameters}. */
     public String startRun(WorkloadKey key, Map<String, String> parameters) {
-        CronState state = runs(key, records.history(key));
+        CronState state = readRuns(key, records.history(key));
         String problem = RunParameters.problem(state.cron(), parameters);
         if (problem != null) {
             throw new OrderRefusedException(key + " was not started: " + problem);
@@ -257,22 +275,26 @@ public final class WorkloadOrders {
                     key + " is not a cron job, so it has no run to stop; stop its program with `highlander suspend "
                             + key.name() + "`");
         }
-        List<Run> active = runs(key, records.history(key)).runs().stream()
-                .filter(run -> !run.recorded().result().hasEnded()
-                        && name.map(run.recorded().name()::equals).orElse(true))
-                .toList();
+        List<Run> active = new ArrayList<>();
+        for (Run run : readRuns(key, records.history(key)).runs()) {
+            RecordedRun recorded = run.recorded();
+            if (!recorded.result().hasEnded() && (name.isEmpty() || recorded.name().equals(name.get()))) {
+                active.add(run);
+            }
+        }
         if (active.isEmpty()) {
-            throw new OrderRefusedException(key + " has no active run" + name.map(" called "::concat).orElse("")
-                    + "; `highlander runs " + key.name() + "` lists its runs");
+            String called = name.isPresent() ? " called " + name.get() : "";
+            throw new OrderRefusedException(
+                    key + " has no active run" + called + "; `highlander runs " + key.name() + "` lists its runs");
         }
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.withObject("/metadata/annotations").put(Marks.STOP_REQUESTED, clock.instant().toString());
+        Set<String> stopping = new LinkedHashSet<>();
         for (Run run : active) {
             patch(ObjectName.of(run.job()), patch);
+            stopping.add("run " + run.recorded().name());
         }
-        return key + " is stopping "
-                + active.stream().map(run -> "run " + run.recorded().name()).distinct()
-                        .collect(Collectors.joining(", "))
+        return key + " is stopping " + String.join(", ", stopping)
                 + ": its program gets the stop signal and its grace period, and is not retried";
     }
 
@@ -307,9 +329,12 @@ public final class WorkloadOrders {
         for (int attempt = 1;; attempt++) {
             // Before the Jobs, so that a time which starts in between makes the write conflict.
             Optional<WorkloadRecord> stored = records.read(new ApiReader(client), key);
-            CronState state = runs(key, stored.map(WorkloadRecord::getSpec).orElse(RunHistory.EMPTY));
-            WorkloadRecord record = stored.orElseThrow(() -> new OrderRefusedException(
-                    key + " has no WorkloadRecord yet; is there a controller that leads?"));
+            RunHistory history = stored.map(WorkloadRecord::getSpec).orElse(RunHistory.EMPTY);
+            CronState state = readRuns(key, history);
+            if (stored.isEmpty()) {
+                throw new OrderRefusedException(key + " has no WorkloadRecord yet; is there a controller that leads?");
+            }
+            WorkloadRecord record = stored.get();
             Backfill result;
             try {
                 result = change.apply(state);
@@ -333,34 +358,55 @@ public final class WorkloadOrders {
     private WorkloadRecord replace(WorkloadRecord record) {
         ObjectName name = ObjectName.of(record);
         String path = name.path() + "?fieldManager=" + FIELD_MANAGER;
-        return client.getKubernetesSerialization().unmarshal(Optional.ofNullable(client.raw(path, "PUT", record))
-                .orElseThrow(() -> new OrderRefusedException(name + " was deleted")), WorkloadRecord.class);
+        String response = client.raw(path, "PUT", record);
+        if (response == null) {
+            throw new OrderRefusedException(name + " was deleted");
+        }
+        return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
     }
 
-    /** Returns the end of a sentence if there is a pause already. */
-    private Optional<String> addPause(Optional<WorkloadKey> key, String reason) {
+    /** Returns the earlier pause, if there is one. */
+    private Optional<Pause> addPause(Optional<WorkloadKey> key, String reason) {
         if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH
                 || reason.chars().anyMatch(Character::isISOControl)) {
             throw new OrderRefusedException("the reason must be one line of at most " + MAX_REASON_LENGTH
                     + " characters; nothing was paused");
         }
-        return overrides.addPause(key, clock.instant().truncatedTo(ChronoUnit.SECONDS), reason.strip())
-                .map(pause -> " was paused already" + (pause.since().isEmpty() ? "" : ", since " + pause.since())
-                        + (pause.reason().isEmpty() ? "" : ": " + pause.reason()));
+        return overrides.addPause(key, clock.instant().truncatedTo(ChronoUnit.SECONDS), reason.strip());
+    }
+
+    private static String describeEarlierPause(Pause pause) {
+        String since = pause.since().isEmpty() ? "" : ", since " + pause.since();
+        String reason = pause.reason().isEmpty() ? "" : ": " + pause.reason();
+        return " was paused already" + since + reason;
     }
 
     private void refuseRestartIfPaused(WorkloadKey key) {
         Optional<Pause> pause = overrides.storedPause(key);
-        boolean onLease = pods.apply(key).stream().flatMap(pod -> GuardedPod.lease(pod).stream())
-                .flatMap(lease -> leases.latest(key.namespace() + "/" + lease).stream())
-                .anyMatch(seen -> LeasePauses.isDirect(seen.record().get(LeaseRecord.Field.PAUSED)));
-        boolean inStatus = observer && desiredStates.resource(key).flatMap(StatusCache::stored)
-                .flatMap(status -> status.condition(Condition.PAUSED)).isPresent();
+        boolean onLease = isPausedOnLease(key);
+        boolean inStatus = observer && isPausedInStatus(key);
         if (pause.isPresent() || onLease || inStatus) {
-            throw new OrderRefusedException(key + " is paused, so its pods are not replaced; first run `"
-                    + (pause.filter(Pause::tenant).isPresent() ? "highlander unpause --all" : unpauseCommand(key))
-                    + "`");
+            boolean withTenant = pause.isPresent() && pause.get().tenant();
+            String command = withTenant ? "highlander unpause --all" : unpauseCommand(key);
+            throw new OrderRefusedException(
+                    key + " is paused, so its pods are not replaced; first run `" + command + "`");
         }
+    }
+
+    private boolean isPausedOnLease(WorkloadKey key) {
+        for (Pod pod : pods.apply(key)) {
+            Optional<String> lease = GuardedPod.lease(pod);
+            Optional<LeaseWatch.Seen> seen = lease.flatMap(name -> leases.latest(key.namespace() + "/" + name));
+            if (seen.isPresent() && LeasePauses.isDirect(seen.get().record().get(LeaseRecord.Field.PAUSED))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isPausedInStatus(WorkloadKey key) {
+        Optional<WorkloadStatus> status = desiredStates.resource(key).flatMap(StatusCache::stored);
+        return status.isPresent() && status.get().condition(Condition.PAUSED).isPresent();
     }
 
     private static String unpauseCommand(WorkloadKey key) {
@@ -371,7 +417,6 @@ public final class WorkloadOrders {
         return "tenant " + tenant;
     }
 
-    /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
     private OrderRefusedException noCronJob(WorkloadKey key) {
         String predecessor = snapshots.readOrBare(key, OptionalLong.empty()).observed().predecessor().get();
         return new OrderRefusedException(predecessor.isEmpty()
@@ -379,21 +424,20 @@ public final class WorkloadOrders {
                 : key + " cannot run until it has left " + predecessor + "; try again when that has stopped");
     }
 
-    private CronState runs(WorkloadKey key, RunHistory history) {
+    /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
+    private CronState readRuns(WorkloadKey key, RunHistory history) {
         if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
             throw new OrderRefusedException(key
                     + " is not a cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
         }
         Scope scope = snapshots.scope(key, OptionalLong.empty());
         ApiReader reader = new ApiReader(client);
-        CronJob cron = reader.get(CronJob.class, key.namespace(), key.name())
-                .orElseThrow(() -> noCronJob(key));
+        CronJob cron = reader.get(CronJob.class, key.namespace(), key.name()).orElseThrow(() -> noCronJob(key));
         if (!scope.owns(cron)) {
             throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
         }
-        return new CronState(cron, reader.list(Job.class, scope).stream().map(Run::new).toList(), List.of(),
-                history, Set.of(),
-                clock.instant(), ZoneId.systemDefault());
+        List<Run> runs = reader.list(Job.class, scope).stream().map(Run::new).toList();
+        return new CronState(cron, runs, List.of(), history, Set.of(), clock.instant(), ZoneId.systemDefault());
     }
 
     private Workload declared(WorkloadKey key) {
@@ -401,10 +445,16 @@ public final class WorkloadOrders {
             case DesiredState.Present(Workload workload) -> workload;
             case DesiredState.Invalid invalid ->
                 throw new OrderRefusedException(key + " has an invalid spec: " + invalid.message());
-            case DesiredState.Absent _ -> throw new OrderRefusedException(injected.of(key)
-                    .map(report -> key + " is an " + report.origin() + "; change it with kubectl or Helm")
-                    .orElse("nobody wants " + key));
+            case DesiredState.Absent _ -> throw new OrderRefusedException(explainUndeclared(key));
         };
+    }
+
+    private String explainUndeclared(WorkloadKey key) {
+        Optional<WorkloadReport> report = injected.of(key);
+        if (report.isEmpty()) {
+            return "nobody wants " + key;
+        }
+        return key + " is an " + report.get().origin() + "; change it with kubectl or Helm";
     }
 
     private static boolean isSuspended(Workload workload) {

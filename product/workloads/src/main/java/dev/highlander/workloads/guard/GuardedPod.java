@@ -22,12 +22,13 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Adds agent and gate to a pod, and reads from a pod how it is guarded. */
 public final class GuardedPod {
@@ -45,11 +46,16 @@ public final class GuardedPod {
      * @param peers the labels of the pods that share its lease, which should run on other nodes; empty if it has no standbys
      */
     public static void applyTo(PodSpec pod, Container main, GuardSettings settings, Map<String, String> peers) {
-        Set<String> others = Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
-                .map(Container::getName).filter(name -> !name.equals(main.getName())).collect(Collectors.toSet());
-        List<String> _ = GuardTemplate.applyTo(new PodTemplateSpec(new ObjectMeta(), pod), main, settings,
-                new GuardShape(peers.isEmpty() && !settings.readyStandbys() ? 0 : 1, false, List.of()), others, peers,
-                Optional.empty());
+        Set<String> others = new HashSet<>();
+        for (Container container : concat(pod.getInitContainers(), pod.getContainers())) {
+            if (!container.getName().equals(main.getName())) {
+                others.add(container.getName());
+            }
+        }
+        int standbys = peers.isEmpty() && !settings.readyStandbys() ? 0 : 1;
+        GuardShape shape = new GuardShape(standbys, false, List.of());
+        PodTemplateSpec template = new PodTemplateSpec(new ObjectMeta(), pod);
+        List<String> _ = GuardTemplate.applyTo(template, main, settings, shape, others, peers, Optional.empty());
     }
 
     /**
@@ -72,8 +78,9 @@ public final class GuardedPod {
 
     /** Overrides those resources of a guarded pod's agent and installer that are given. */
     public static void setResources(PodSpec pod, ResourceAmounts amounts) {
-        pod.getInitContainers().stream().filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
-                .forEach(container -> container.setResources(AgentResources.with(container.getResources(), amounts)));
+        for (Container container : findOwnContainers(pod)) {
+            container.setResources(AgentResources.with(container.getResources(), amounts));
+        }
     }
 
     /** The annotations to put on a guarded pod that has these. They tell the cluster autoscaler that the guard's volumes hold no data. */
@@ -87,69 +94,76 @@ public final class GuardedPod {
                 || (pod.getNodeSelector() != null && pod.getNodeSelector().containsKey(ARCHITECTURE))) {
             return;
         }
-        Affinity affinity = new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity()
+        Affinity affinity = new AffinityBuilder(pod.getAffinity())
+                .editOrNewNodeAffinity()
                 .editOrNewRequiredDuringSchedulingIgnoredDuringExecution()
-                .endRequiredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build();
+                .endRequiredDuringSchedulingIgnoredDuringExecution()
+                .endNodeAffinity()
+                .build();
         NodeSelector required = affinity.getNodeAffinity().getRequiredDuringSchedulingIgnoredDuringExecution();
         if (required.getNodeSelectorTerms().isEmpty()) {
             required.setNodeSelectorTerms(List.of(new NodeSelectorTerm()));
         }
         // A node has to match one of the terms.
-        required.getNodeSelectorTerms().forEach(term -> term.setMatchExpressions(concat(term.getMatchExpressions(),
-                List.of(new NodeSelectorRequirement(ARCHITECTURE, "In", architectures)))));
+        for (NodeSelectorTerm term : required.getNodeSelectorTerms()) {
+            NodeSelectorRequirement supported = new NodeSelectorRequirement(ARCHITECTURE, "In", architectures);
+            term.setMatchExpressions(concat(term.getMatchExpressions(), List.of(supported)));
+        }
         pod.setAffinity(affinity);
     }
 
     /** Whether a pod's agent labels it while it is to get traffic. */
     public static boolean labelsHolder(PodSpec pod) {
-        return variable(pod, Variable.GUARD_LABELS_HOLDER).isPresent();
+        return findVariable(pod, Variable.GUARD_LABELS_HOLDER).isPresent();
     }
 
     /** Keeps the guarded pods of a Job that is to succeed once from repeating a run whose pod was lost after it had completed. */
     public static void completeOnce(PodSpec pod) {
-        agentOf(pod).ifPresent(agent -> agent.setEnv(concat(agent.getEnv(), List
-                .of(GuardTemplate.field(Variable.GUARD_JOB.name(),
-                        "metadata.labels['batch.kubernetes.io/controller-uid']")))));
+        Container agent = findAgent(pod).orElse(null);
+        if (agent != null) {
+            String jobUid = "metadata.labels['batch.kubernetes.io/controller-uid']";
+            EnvVar job = GuardTemplate.field(Variable.GUARD_JOB.name(), jobUid);
+            agent.setEnv(concat(agent.getEnv(), List.of(job)));
+        }
     }
 
     /** Whether a pod has an agent. */
     public static boolean isGuarded(PodSpec pod) {
-        return agentOf(pod).isPresent();
+        return findAgent(pod).isPresent();
     }
 
     /** The image of a pod's agent. */
     public static Optional<String> image(PodSpec pod) {
-        return agentOf(pod).map(Container::getImage);
+        return findAgent(pod).map(Container::getImage);
     }
 
     /** Gives a guarded pod's agent and installer another image. */
     public static void setImage(PodSpec pod, String image) {
-        pod.getInitContainers().stream().filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
-                .forEach(container -> container.setImage(image));
+        for (Container container : findOwnContainers(pod)) {
+            container.setImage(image);
+        }
     }
 
     /** The name of the Lease for which a pod's agent asks. */
     public static Optional<String> lease(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_LEASE)
-                .map(lease -> PodLayout.leaseName(lease, pod.getMetadata().getName()));
+        Optional<String> lease = findVariable(pod.getSpec(), Variable.GUARD_LEASE);
+        return lease.map(name -> PodLayout.leaseName(name, pod.getMetadata().getName()));
     }
 
     /** Whether a pod's agent refuses to start, because its StatefulSet was injected for another ordinal alone. */
     static boolean isExcludedOrdinal(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_ORDINAL)
-                .filter(ordinal -> !PodLayout.hasOrdinal(pod.getMetadata().getName(), ordinal)).isPresent();
+        Optional<String> ordinal = findVariable(pod.getSpec(), Variable.GUARD_ORDINAL);
+        return ordinal.isPresent() && !PodLayout.hasOrdinal(pod.getMetadata().getName(), ordinal.get());
     }
 
     /** The duration of that lease. */
     public static Optional<Duration> leaseDuration(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_LEASE_MILLIS).filter(text -> text.matches("[0-9]{1,9}"))
-                .map(text -> Duration.ofMillis(Long.parseLong(text)));
+        return findDuration(pod.getSpec(), Variable.GUARD_LEASE_MILLIS);
     }
 
     /** For how long witnesses may keep the pod's program running; zero if its agent uses none. */
     public static Duration outageTolerance(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_OUTAGE_MILLIS).filter(text -> text.matches("[0-9]{1,9}"))
-                .map(text -> Duration.ofMillis(Long.parseLong(text))).orElse(Duration.ZERO);
+        return findDuration(pod.getSpec(), Variable.GUARD_OUTAGE_MILLIS).orElse(Duration.ZERO);
     }
 
     /** Makes a pod that is not scheduled yet prefer other nodes than these. A requirement on a field takes one value, so the term has one for each. */
@@ -157,22 +171,58 @@ public final class GuardedPod {
         if (nodes.isEmpty()) {
             return;
         }
-        pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity()
-                .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100).withNewPreference()
-                .withMatchFields(nodes.stream().sorted()
-                        .map(node -> new NodeSelectorRequirement("metadata.name", "NotIn", List.of(node))).toList())
-                .endPreference().endPreferredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build());
+        List<NodeSelectorRequirement> elsewhere = nodes.stream()
+                .sorted()
+                .map(node -> new NodeSelectorRequirement("metadata.name", "NotIn", List.of(node)))
+                .toList();
+        pod.setAffinity(new AffinityBuilder(pod.getAffinity())
+                .editOrNewNodeAffinity()
+                .addNewPreferredDuringSchedulingIgnoredDuringExecution()
+                .withWeight(100)
+                .withNewPreference().withMatchFields(elsewhere).endPreference()
+                .endPreferredDuringSchedulingIgnoredDuringExecution()
+                .endNodeAffinity()
+                .build());
     }
 
-    private static Optional<Container> agentOf(PodSpec pod) {
-        return Stream.ofNullable(pod).flatMap(spec -> spec.getInitContainers().stream())
-                .filter(container -> AGENT.equals(container.getName())).findFirst();
+    private static Optional<Container> findAgent(@Nullable PodSpec pod) {
+        if (pod == null) {
+            return Optional.empty();
+        }
+        for (Container container : pod.getInitContainers()) {
+            if (AGENT.equals(container.getName())) {
+                return Optional.of(container);
+            }
+        }
+        return Optional.empty();
     }
 
-    private static Optional<String> variable(PodSpec pod, Variable variable) {
-        return agentOf(pod).flatMap(
-                agent -> agent.getEnv().stream().filter(env -> variable.name().equals(env.getName())).findFirst())
-                .map(EnvVar::getValue);
+    /** The agent and the installer. */
+    private static List<Container> findOwnContainers(PodSpec pod) {
+        return pod.getInitContainers().stream()
+                .filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
+                .toList();
+    }
+
+    private static Optional<String> findVariable(PodSpec pod, Variable variable) {
+        Optional<Container> agent = findAgent(pod);
+        if (agent.isEmpty()) {
+            return Optional.empty();
+        }
+        for (EnvVar env : agent.get().getEnv()) {
+            if (variable.name().equals(env.getName())) {
+                return Optional.ofNullable(env.getValue());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Duration> findDuration(PodSpec pod, Variable variable) {
+        String millis = findVariable(pod, variable).orElse("");
+        if (!millis.matches("[0-9]{1,9}")) {
+            return Optional.empty();
+        }
+        return Optional.of(Duration.ofMillis(Long.parseLong(millis)));
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
@@ -186,8 +236,10 @@ public final class GuardedPod {
             return false;
         }
         List<ContainerStatus> init = pod.getStatus().getInitContainerStatuses();
-        if (!init.stream().filter(status -> AGENT.equals(status.getName())).allMatch(GuardedPod::runs)) {
-            return false;
+        for (ContainerStatus status : init) {
+            if (AGENT.equals(status.getName()) && !runs(status)) {
+                return false;
+            }
         }
         if ("Pending".equals(pod.getStatus().getPhase())) {
             List<String> guarded = PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded();

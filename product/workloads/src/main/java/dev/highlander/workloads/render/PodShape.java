@@ -17,7 +17,6 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ContainerPortBuilder;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -69,8 +68,12 @@ final class PodShape {
 
     /** The metadata of each of the workload's objects. */
     ObjectMeta metadata(String name) {
-        return new ObjectMetaBuilder().withName(name).withNamespace(key.namespace()).withLabels(labels())
-                .withAnnotations(annotations()).build();
+        return new ObjectMetaBuilder()
+                .withName(name)
+                .withNamespace(key.namespace())
+                .withLabels(labels())
+                .withAnnotations(annotations())
+                .build();
     }
 
     /** The workload's labels and over them ours, by which the controller finds its objects. */
@@ -100,87 +103,126 @@ final class PodShape {
 
     /** The pod, with the short fields merged over {@code template} if there is one. */
     PodTemplateSpec pod(RestartPolicy policy) {
-        PodTemplateSpec pod = new PodTemplateSpec(
-                new ObjectMetaBuilder().withLabels(podLabels()).withAnnotations(annotations()).build(), spec(policy));
-        return template.template().map(whole -> TemplateMerge.merge(whole, pod)).orElse(pod);
+        ObjectMeta metadata = new ObjectMetaBuilder().withLabels(podLabels()).withAnnotations(annotations()).build();
+        PodTemplateSpec pod = new PodTemplateSpec(metadata, renderSpec(policy));
+        if (template.template().isEmpty()) {
+            return pod;
+        }
+        return TemplateMerge.merge(template.template().get(), pod);
     }
 
-    private PodSpec spec(RestartPolicy policy) {
+    private PodSpec renderSpec(RestartPolicy policy) {
         List<Container> containers = new ArrayList<>();
-        containers.add(main());
-        template.sidecars().forEach(sidecar -> containers.add(sidecar(sidecar)));
-        return new PodSpecBuilder().withRestartPolicy(policy.name()).withContainers(containers).withVolumes(volumes())
+        containers.add(renderMain());
+        for (Sidecar sidecar : template.sidecars()) {
+            containers.add(renderSidecar(sidecar));
+        }
+        return new PodSpecBuilder()
+                .withRestartPolicy(policy.name())
+                .withContainers(containers)
+                .withVolumes(renderVolumes())
                 .withNodeSelector(template.nodeSelector().isEmpty() ? null : new TreeMap<>(template.nodeSelector()))
                 .withTerminationGracePeriodSeconds(seconds(template.terminationGracePeriod()))
                 .withServiceAccountName(template.serviceAccountName().orElse(null))
-                .withImagePullSecrets(each(template.imagePullSecrets(), LocalObjectReference.class))
-                .withTolerations(each(template.tolerations(), Toleration.class))
-                .withAffinity(template.affinity().map(affinity -> as(affinity, Affinity.class)).orElse(null)).build();
+                .withImagePullSecrets(convertAll(template.imagePullSecrets(), LocalObjectReference.class))
+                .withTolerations(convertAll(template.tolerations(), Toleration.class))
+                .withAffinity(convertIfPresent(template.affinity(), Affinity.class))
+                .build();
     }
 
-    private Container main() {
-        List<String> command = template.script().map(Script::command).orElse(template.command());
-        List<String> args = template.script().map(Script::args).orElse(template.args());
-        List<VolumeMount> mounts = new ArrayList<>();
-        template.configMaps().forEach(name -> mounts.add(readOnly(configVolume(name), "/etc/config/" + name)));
-        template.secrets().forEach(name -> mounts.add(readOnly(secretVolume(name), "/etc/secrets/" + name)));
-        claims.forEach(claim -> mounts.add(
-                new VolumeMountBuilder().withName(claim.name()).withMountPath(claim.mountPath()).build()));
-        return new ContainerBuilder().withName(template.mainContainer().map(Container::getName).orElse(MAIN))
-                .withImage(template.image().isEmpty() ? null : template.image()).withCommand(command).withArgs(args)
+    private Container renderMain() {
+        String name = template.mainContainer().map(Container::getName).orElse(MAIN);
+        Script script = template.script().orElse(null);
+        ContainerBuilder main = new ContainerBuilder()
+                .withName(name)
+                .withImage(template.image().isEmpty() ? null : template.image())
+                .withCommand(script == null ? template.command() : script.command())
+                .withArgs(script == null ? template.args() : script.args())
                 .withWorkingDir(template.workingDir().orElse(null))
-                .withEnv(variables(template.env())).withEnvFrom(each(template.envFrom(), EnvFromSource.class))
-                .withResources(amounts(template.resources()))
-                .withPorts(ports(template.ports()))
-                .withStartupProbe(health.map(HealthCheck::startup).orElse(null))
-                .withReadinessProbe(health.map(HealthCheck::readiness).orElse(null))
-                .withLivenessProbe(health.map(HealthCheck::liveness).orElse(null))
-                .withSecurityContext(rights(template.securityContext()))
-                .withVolumeMounts(mounts).build();
+                .withEnv(renderEnv(template.env()))
+                .withEnvFrom(convertAll(template.envFrom(), EnvFromSource.class))
+                .withResources(renderResources(template.resources()))
+                .withPorts(renderPorts(template.ports()))
+                .withSecurityContext(convertIfPresent(template.securityContext(), SecurityContext.class))
+                .withVolumeMounts(renderMainMounts());
+        if (health.isPresent()) {
+            main.withStartupProbe(health.get().startup());
+            main.withReadinessProbe(health.get().readiness());
+            main.withLivenessProbe(health.get().liveness());
+        }
+        return main.build();
     }
 
-    private Container sidecar(Sidecar sidecar) {
-        return new ContainerBuilder().withName(sidecar.name()).withImage(sidecar.image())
-                .withCommand(sidecar.command()).withArgs(sidecar.args()).withEnv(variables(sidecar.env()))
-                .withResources(amounts(sidecar.resources()))
-                .withVolumeMounts(sidecar.volumeMounts().stream().map(this::mount).toList())
-                .withSecurityContext(rights(sidecar.securityContext())).build();
+    private List<VolumeMount> renderMainMounts() {
+        List<VolumeMount> mounts = new ArrayList<>();
+        for (String name : template.configMaps()) {
+            mounts.add(mountReadOnly(configVolume(name), "/etc/config/" + name));
+        }
+        for (String name : template.secrets()) {
+            mounts.add(mountReadOnly(secretVolume(name), "/etc/secrets/" + name));
+        }
+        for (PersistentVolume claim : claims) {
+            mounts.add(new VolumeMountBuilder().withName(claim.name()).withMountPath(claim.mountPath()).build());
+        }
+        return mounts;
     }
 
-    private static @Nullable SecurityContext rights(Optional<dev.highlander.resources.SecurityContext> rights) {
-        return rights.map(may -> as(may, SecurityContext.class)).orElse(null);
+    private Container renderSidecar(Sidecar sidecar) {
+        List<VolumeMount> mounts = sidecar.volumeMounts().stream().map(this::renderSidecarMount).toList();
+        return new ContainerBuilder()
+                .withName(sidecar.name())
+                .withImage(sidecar.image())
+                .withCommand(sidecar.command())
+                .withArgs(sidecar.args())
+                .withEnv(renderEnv(sidecar.env()))
+                .withResources(renderResources(sidecar.resources()))
+                .withVolumeMounts(mounts)
+                .withSecurityContext(convertIfPresent(sidecar.securityContext(), SecurityContext.class))
+                .build();
     }
 
-    private static <T> List<T> each(List<? extends Record> documents, Class<T> type) {
-        return documents.stream().map(document -> as(document, type)).toList();
+    private static <T> @Nullable T convertIfPresent(Optional<? extends Record> document, Class<T> type) {
+        return document.isPresent() ? convert(document.get(), type) : null;
+    }
+
+    private static <T> List<T> convertAll(List<? extends Record> documents, Class<T> type) {
+        return documents.stream().map(document -> convert(document, type)).toList();
     }
 
     /** Fields in Kubernetes' own schema are copied as they are. */
-    private static <T> T as(Record document, Class<T> type) {
+    private static <T> T convert(Record document, Class<T> type) {
         return KUBERNETES.convertValue(RecordWriter.write(document), type);
     }
 
     /** A sidecar names what the workload lists; a persistent volume keeps its own name, as its claim template demands. */
-    private VolumeMount mount(Sidecar.Mount mount) {
+    private VolumeMount renderSidecarMount(Sidecar.Mount mount) {
         String volume = mount.name();
         if (template.configMaps().contains(mount.name())) {
             volume = configVolume(mount.name());
         } else if (template.secrets().contains(mount.name())) {
             volume = secretVolume(mount.name());
         }
-        return new VolumeMountBuilder().withName(volume).withMountPath(mount.mountPath())
+        return new VolumeMountBuilder()
+                .withName(volume)
+                .withMountPath(mount.mountPath())
                 .withReadOnly(mount.readOnly() ? true : null)
                 .build();
     }
 
-    private List<Volume> volumes() {
+    private List<Volume> renderVolumes() {
         List<Volume> volumes = new ArrayList<>();
-        template.configMaps().forEach(name -> volumes.add(
-                new VolumeBuilder().withName(configVolume(name)).withNewConfigMap().withName(name).endConfigMap()
-                        .build()));
-        template.secrets().forEach(name -> volumes
-                .add(new VolumeBuilder().withName(secretVolume(name)).withNewSecret().withSecretName(name).endSecret()
-                        .build()));
+        for (String name : template.configMaps()) {
+            volumes.add(new VolumeBuilder()
+                    .withName(configVolume(name))
+                    .withNewConfigMap().withName(name).endConfigMap()
+                    .build());
+        }
+        for (String name : template.secrets()) {
+            volumes.add(new VolumeBuilder()
+                    .withName(secretVolume(name))
+                    .withNewSecret().withSecretName(name).endSecret()
+                    .build());
+        }
         return volumes;
     }
 
@@ -193,27 +235,31 @@ final class PodShape {
         return "secret-" + template.secrets().indexOf(name);
     }
 
-    private static VolumeMount readOnly(String volume, String path) {
+    private static VolumeMount mountReadOnly(String volume, String path) {
         return new VolumeMountBuilder().withName(volume).withMountPath(path).withReadOnly(true).build();
     }
 
     /** Sorted, because an API server may hand a mapping back in another order than it was written. */
-    private static List<EnvVar> variables(Map<String, String> env) {
-        return new TreeMap<>(env).entrySet().stream()
-                .map(variable -> new EnvVarBuilder().withName(variable.getKey()).withValue(variable.getValue()).build())
-                .toList();
+    private static List<EnvVar> renderEnv(Map<String, String> env) {
+        List<EnvVar> variables = new ArrayList<>();
+        new TreeMap<>(env).forEach((name, value) -> variables.add(new EnvVar(name, value, null)));
+        return variables;
     }
 
-    private static List<ContainerPort> ports(List<Port> ports) {
-        return ports.stream()
-                .map(port -> new ContainerPortBuilder().withName(port.name()).withContainerPort(port.containerPort())
-                        .build())
-                .toList();
+    private static List<ContainerPort> renderPorts(List<Port> ports) {
+        List<ContainerPort> rendered = new ArrayList<>();
+        for (Port port : ports) {
+            rendered.add(
+                    new ContainerPortBuilder().withName(port.name()).withContainerPort(port.containerPort()).build());
+        }
+        return rendered;
     }
 
-    private static ResourceRequirements amounts(ResourceAmounts amounts) {
-        return new ResourceRequirementsBuilder().withRequests(quantities(amounts.cpuRequest(), amounts.memoryRequest()))
-                .withLimits(quantities(amounts.cpuLimit(), amounts.memoryLimit())).build();
+    private static ResourceRequirements renderResources(ResourceAmounts amounts) {
+        return new ResourceRequirementsBuilder()
+                .withRequests(quantities(amounts.cpuRequest(), amounts.memoryRequest()))
+                .withLimits(quantities(amounts.cpuLimit(), amounts.memoryLimit()))
+                .build();
     }
 
     private static Map<String, Quantity> quantities(Optional<String> cpu, Optional<String> memory) {

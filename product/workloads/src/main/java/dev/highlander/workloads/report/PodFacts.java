@@ -14,11 +14,13 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
@@ -39,9 +41,15 @@ public record PodFacts(Pod pod) {
 
     /** Whether its main container will not run again in this pod, whatever its sidecars do. */
     public boolean finished() {
-        return ended() || exit().filter(
-                exit -> restartPolicy().equals("Never") || (restartPolicy().equals("OnFailure") && isZero(exit)))
-                .isPresent();
+        if (ended()) {
+            return true;
+        }
+        Optional<ContainerStateTerminated> exit = exit();
+        if (exit.isEmpty()) {
+            return false;
+        }
+        String policy = restartPolicy();
+        return policy.equals("Never") || (policy.equals("OnFailure") && isZero(exit.get()));
     }
 
     /** Whether its main container has finished with exit code 0, for whatever cause. */
@@ -61,7 +69,11 @@ public record PodFacts(Pod pod) {
 
     /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */
     public boolean keptAliveBySidecar() {
-        return finished() && !ended() && !ending() && pod.getStatus().getContainerStatuses().stream()
+        if (!finished() || ended() || ending()) {
+            return false;
+        }
+        List<ContainerStatus> containers = pod.getStatus().getContainerStatuses();
+        return containers.stream()
                 .anyMatch(status -> status.getState() == null || status.getState().getTerminated() == null);
     }
 
@@ -77,27 +89,43 @@ public record PodFacts(Pod pod) {
 
     /** How its main container last ended, also before a restart in place. */
     public Optional<ContainerStateTerminated> lastEnd() {
-        return exit().or(() -> main().map(ContainerStatus::getLastState).map(ContainerState::getTerminated));
+        Optional<ContainerStateTerminated> exit = exit();
+        if (exit.isPresent()) {
+            return exit;
+        }
+        return main().map(ContainerStatus::getLastState).map(ContainerState::getTerminated);
     }
 
     /** Whether its main container runs at this moment. */
     public boolean running() {
-        return phase().equals("Running") && main().map(status -> status.getState().getRunning() != null).orElse(false);
+        if (!phase().equals("Running")) {
+            return false;
+        }
+        Optional<ContainerStatus> main = main();
+        return main.isPresent() && main.get().getState().getRunning() != null;
     }
 
     /** Whether it is ready, as its node sees it. */
     public boolean ready() {
-        return pod.getStatus() != null && pod.getStatus().getConditions() != null && pod.getStatus().getConditions()
-                .stream()
-                .anyMatch(condition -> "Ready".equals(condition.getType()) && "True".equals(condition.getStatus()));
+        for (PodCondition condition : conditions()) {
+            if ("Ready".equals(condition.getType()) && "True".equals(condition.getStatus())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Since when it is ready, as RFC 3339; nothing if it is not, or does not say. */
     public Optional<String> readySince() {
-        return !ready()
-                ? Optional.empty()
-                : pod.getStatus().getConditions().stream().filter(c -> "Ready".equals(c.getType()))
-                        .map(c -> c.getLastTransitionTime()).filter(Objects::nonNull).findFirst();
+        if (!ready()) {
+            return Optional.empty();
+        }
+        for (PodCondition condition : conditions()) {
+            if ("Ready".equals(condition.getType()) && condition.getLastTransitionTime() != null) {
+                return Optional.of(condition.getLastTransitionTime());
+            }
+        }
+        return Optional.empty();
     }
 
     /** How often the node started its main container again. */
@@ -107,19 +135,25 @@ public record PodFacts(Pod pod) {
 
     /** What its main container waits for: {@code CrashLoopBackOff}, {@code ImagePullBackOff} and the like; empty if it does not. */
     public String waitingFor() {
-        return main().map(ContainerStatus::getState).map(ContainerState::getWaiting).map(waiting -> waiting.getReason())
-                .orElse("");
+        ContainerState state = main().map(ContainerStatus::getState).orElse(null);
+        if (state == null || state.getWaiting() == null) {
+            return "";
+        }
+        return Objects.requireNonNullElse(state.getWaiting().getReason(), "");
     }
 
     /** How long its main container ran the last time it ended, by its node's own clock; nothing if that cannot be told. */
     public Optional<Duration> lastRun() {
-        return lastEnd().flatMap(end -> {
-            Optional<Instant> from = Timestamps.parse(end.getStartedAt());
-            Optional<Instant> to = Timestamps.parse(end.getFinishedAt());
-            return from.isPresent() && to.isPresent()
-                    ? Optional.of(Duration.between(from.get(), to.get()))
-                    : Optional.empty();
-        });
+        ContainerStateTerminated end = lastEnd().orElse(null);
+        if (end == null) {
+            return Optional.empty();
+        }
+        Optional<Instant> from = Timestamps.parse(end.getStartedAt());
+        Optional<Instant> to = Timestamps.parse(end.getFinishedAt());
+        if (from.isEmpty() || to.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Duration.between(from.get(), to.get()));
     }
 
     /** What went wrong last, for people; empty if nothing did. */
@@ -128,12 +162,15 @@ public record PodFacts(Pod pod) {
         if (!machineFault.isEmpty()) {
             return "server " + pod.getSpec().getNodeName() + " cannot start it: " + machineFault;
         }
-        return Attempts.lastEnded(pod)
-                .filter(attempt -> attempt.result().isFailure() && attempt.cause() != Attempt.Cause.PodDeleted)
-                .filter(attempt -> attempt.cause() != Attempt.Cause.LeaseLost || attempt.container().equals(mainName()))
-                .map(Attempt::message)
-                .or(() -> main().flatMap(status -> Attempts.problem(status.getState())).map(error -> "main " + error))
-                .or(this::otherContainerError).orElseGet(this::unschedulable);
+        Optional<Attempt> lastEnded = Attempts.lastEnded(pod);
+        if (lastEnded.isPresent() && countsAsError(lastEnded.get())) {
+            return lastEnded.get().message();
+        }
+        Optional<String> mainProblem = main().flatMap(status -> Attempts.problem(status.getState()));
+        if (mainProblem.isPresent()) {
+            return "main " + mainProblem.get();
+        }
+        return findOtherContainerError().orElseGet(this::findSchedulingError);
     }
 
     /** An annotation; empty if it is not there. */
@@ -170,7 +207,15 @@ public record PodFacts(Pod pod) {
     }
 
     private boolean hasResult(RunResult result) {
-        return Attempts.current(pod).filter(attempt -> attempt.result() == result).isPresent();
+        Optional<Attempt> current = Attempts.current(pod);
+        return current.isPresent() && current.get().result() == result;
+    }
+
+    private List<PodCondition> conditions() {
+        if (pod.getStatus() == null || pod.getStatus().getConditions() == null) {
+            return List.of();
+        }
+        return pod.getStatus().getConditions();
     }
 
     private String restartPolicy() {
@@ -181,30 +226,40 @@ public record PodFacts(Pod pod) {
         return Objects.requireNonNullElse(exit.getExitCode(), 0) == 0;
     }
 
-    /** The first init container or sidecar that has failed or cannot start. */
-    private Optional<String> otherContainerError() {
-        return Stream.ofNullable(pod.getStatus())
-                .flatMap(status -> Stream.concat(status.getInitContainerStatuses().stream(),
-                        status.getContainerStatuses().stream()))
-                .filter(status -> !mainName().equals(status.getName()) && status.getState() != null && exit().isEmpty()
-                        && !Attempts.isEndedByGate(pod, status))
-                .flatMap(status -> Attempts.problem(status.getState())
-                        .map(error -> "container " + status.getName() + " " + error)
-                        .stream())
-                .findFirst();
+    private boolean countsAsError(Attempt attempt) {
+        if (!attempt.result().isFailure() || attempt.cause() == Attempt.Cause.PodDeleted) {
+            return false;
+        }
+        return attempt.cause() != Attempt.Cause.LeaseLost || attempt.container().equals(mainName());
     }
 
-    private String unschedulable() {
-        if (pod.getStatus() == null || pod.getStatus().getConditions() == null) {
-            return "";
+    /** The first init container or sidecar that has failed or cannot start. */
+    private Optional<String> findOtherContainerError() {
+        if (pod.getStatus() == null || exit().isPresent()) {
+            return Optional.empty();
         }
-        return pod.getStatus().getConditions().stream()
-                .filter(condition -> "PodScheduled".equals(condition.getType())
-                        && "False".equals(condition.getStatus()) && !"SchedulingGated".equals(condition.getReason()))
-                .findFirst()
-                .map(condition -> "cannot be scheduled: "
-                        + explain(Objects.requireNonNullElse(condition.getMessage(), "")))
-                .orElse("");
+        List<ContainerStatus> containers = new ArrayList<>(pod.getStatus().getInitContainerStatuses());
+        containers.addAll(pod.getStatus().getContainerStatuses());
+        for (ContainerStatus status : containers) {
+            if (mainName().equals(status.getName()) || Attempts.isEndedByGate(pod, status)) {
+                continue;
+            }
+            Optional<String> problem = Attempts.problem(status.getState());
+            if (problem.isPresent()) {
+                return Optional.of("container " + status.getName() + " " + problem.get());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private String findSchedulingError() {
+        for (PodCondition condition : conditions()) {
+            boolean unscheduled = "PodScheduled".equals(condition.getType()) && "False".equals(condition.getStatus());
+            if (unscheduled && !"SchedulingGated".equals(condition.getReason())) {
+                return "cannot be scheduled: " + explain(Objects.requireNonNullElse(condition.getMessage(), ""));
+            }
+        }
+        return "";
     }
 
     private String explain(String schedulerMessage) {

@@ -32,14 +32,17 @@ import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -51,7 +54,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * What the cluster shows of one workload that {@code inject} or the label guards. A Deployment counts as a service, and a StatefulSet as a persistent set.
@@ -74,24 +76,30 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     /** The workload that a guarded pod, or an object with a guarded or labelled template, belongs to by the name of its Lease. */
     public static Optional<WorkloadKey> keyOf(HasMetadata object) {
+        String namespace = object.getMetadata().getNamespace();
         if (InjectedMarks.hasGuardLabel(object)) {
-            return Optional
-                    .of(new WorkloadKey(object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT,
-                            object.getMetadata().getNamespace(), object.getMetadata().getName()));
+            WorkloadKind kind = object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT;
+            return Optional.of(new WorkloadKey(kind, namespace, object.getMetadata().getName()));
         }
-        return PodTemplates.of(object).map(PodTemplateSpec::getSpec).flatMap(pod -> OrdinalLeases.lease(pod, 0))
-                .flatMap(lease -> keyOf(object.getMetadata().getNamespace(), lease));
+        Optional<PodSpec> pod = PodTemplates.of(object).map(PodTemplateSpec::getSpec);
+        Optional<String> lease = pod.flatMap(spec -> OrdinalLeases.lease(spec, 0));
+        return lease.flatMap(name -> keyOf(namespace, name));
     }
 
     public static Optional<WorkloadKey> keyOf(String namespace, String lease) {
-        return KINDS.keySet().stream().flatMap(kind -> {
+        for (WorkloadKind kind : KINDS.keySet()) {
             String prefix = leaseName(new WorkloadKey(kind, namespace, ""));
-            return Stream.of(lease).filter(name -> name.startsWith(prefix))
-                    .map(name -> name.substring(prefix.length()))
-                    // A StatefulSet's name has no dot, so what follows one is an ordinal.
-                    .map(name -> kind == WorkloadKind.PERSISTENT ? name.replaceFirst("\\.[0-9]+$", "") : name)
-                    .map(name -> new WorkloadKey(kind, namespace, name));
-        }).findFirst();
+            if (!lease.startsWith(prefix)) {
+                continue;
+            }
+            String name = lease.substring(prefix.length());
+            if (kind == WorkloadKind.PERSISTENT) {
+                // A StatefulSet's name has no dot, so what follows one is an ordinal.
+                name = name.replaceFirst("\\.[0-9]+$", "");
+            }
+            return Optional.of(new WorkloadKey(kind, namespace, name));
+        }
+        return Optional.empty();
     }
 
     public static String leaseName(WorkloadKey key) {
@@ -104,60 +112,58 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     /** Whether the object is guarded, or a guarded pod is left. */
     public boolean exists() {
-        return isGuarded() || live().findAny().isPresent();
+        return isGuarded() || !livePods().isEmpty();
     }
 
     /** The workload as the guard sees it. */
     public GuardTarget target(String tenant, Optional<Pause> pause) {
-        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), tenant)),
-                pause,
-                () -> object.filter(GuardTarget::namesNode).isPresent());
+        GuardTarget.Injected injected = new GuardTarget.Injected(object, isGuarded(), tenant);
+        return new GuardTarget(key, pods, Optional.of(injected), pause,
+                () -> object.isPresent() && GuardTarget.namesNode(object.get()));
     }
 
     /** Its status for somebody who has read its Leases once, and remembers nothing. */
     public WorkloadReport report(Function<String, Optional<LeaseView>> views, Instant now) {
         GuardTarget target = target("", Optional.empty());
         List<ObservedLease> leases = new ArrayList<>();
-        target.podsByLease()
-                .forEach((name, its) -> views.apply(name)
-                        .ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
+        target.podsByLease().forEach((name, leasePods) -> {
+            Optional<LeaseView> view = views.apply(name);
+            if (view.isPresent()) {
+                leases.add(new ObservedLease(name, leasePods, view.get()));
+            }
+        });
         GuardSnapshot snapshot = new GuardSnapshot(target, leases, now);
         return report(GuardReports.of(snapshot), snapshot, WorkloadStatus.UNKNOWN);
     }
 
     /** Its status, with the times of transition that follow from the one before. */
     WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
-        String name = guard.status().holder();
-        // With a lease for each ordinal there are several holders, and one that is not ready decides.
-        List<String> holders = List.of(name.split(",", -1));
-        Optional<PodFacts> holder = live().filter(pod -> holders.contains(pod.pod().getMetadata().getName()))
-                .min(Comparator.comparing(PodFacts::ready));
-        Finding shown = finding(holder,
-                seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
-                        .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
-        Finding finding = guard.fault().filter(_ -> shown.phase() == Phase.Running || shown.phase() == Phase.Pending)
-                .map(shown::with)
-                .or(() -> stuck(guard, seen)
-                        .map(why -> unhealthy(Phase.Stalled, Reason.GuardStuck, why, holder.isPresent())))
-                .orElse(shown);
+        Finding finding = diagnose(guard, seen);
         int restarts = pods.stream().mapToInt(pod -> new PodFacts(pod).restartsInPlace()).sum();
-        WorkloadStatus status = new GuardedStatus(key.kind(), pods, guard, previous, seen.now()).addTo(
-                finding.status(
-                        Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
-                        previous, seen.now()),
-                GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false)
-                        .withWarning(labelWarning()).withWarning(sharedLeaseWarning()));
+        Figures figures = Figures.ofReplicas(restarts, replicas(), countReadyPods(), "");
+        WorkloadStatus withoutGuard = finding.status(figures, 0, previous, seen.now());
+        GuardCoverage coverage = GuardCoverage.ofInjected(pods, object, guard.status().holder())
+                .withStorageWarning(guard, false)
+                .withWarning(labelWarning())
+                .withWarning(sharedLeaseWarning());
+        GuardedStatus guarded = new GuardedStatus(key.kind(), pods, guard, previous, seen.now());
+        WorkloadStatus status = guarded.addTo(withoutGuard, coverage);
+        String origin = (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/"
+                + key.name();
+        return new WorkloadReport(key, origin, status, collectDetails(status));
+    }
+
+    private Map<String, Object> collectDetails(WorkloadStatus status) {
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put(DETAIL, settings());
-        status.condition(Condition.READY).filter(_ -> !status.healthy())
-                .ifPresent(condition -> details.put("reason", condition.reason()));
+        details.put(DETAIL, collectSettings());
+        Optional<Condition> ready = status.condition(Condition.READY);
+        if (ready.isPresent() && !status.healthy()) {
+            details.put("reason", ready.get().reason());
+        }
         details.put("guarded", true);
         details.putAll(GuardedStatus.leaseDetails(status.guard()));
         details.putAll(GuardedStatus.details(status));
-        return new WorkloadReport(key,
-                (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/" + key.name(),
-                status,
-                details);
+        return details;
     }
 
     /** What the owner of a labelled object should know of its pods. Admission sees neither of these cases. */
@@ -210,25 +216,75 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 holders);
     }
 
+    /** What its object and its pods suggest, unless the guard has a fault or is stuck. */
+    private Finding diagnose(GuardReport guard, GuardSnapshot seen) {
+        // With a lease for each ordinal there are several holders, and one that is not ready decides.
+        List<String> holderNames = List.of(guard.status().holder().split(",", -1));
+        Optional<PodFacts> holder = livePods().stream()
+                .filter(pod -> holderNames.contains(pod.pod().getMetadata().getName()))
+                .min(Comparator.comparing(PodFacts::ready));
+        Finding finding = diagnosePods(holder, findAcquireTime(seen));
+        boolean runningOrPending = finding.phase() == Phase.Running || finding.phase() == Phase.Pending;
+        if (guard.fault().isPresent() && runningOrPending) {
+            return finding.with(guard.fault().get());
+        }
+        Optional<String> stuck = isGuarded() ? explainStuckGuard(guard, seen) : explainStuckRemoval(guard);
+        if (stuck.isPresent()) {
+            return unhealthy(Phase.Stalled, Reason.GuardStuck, stuck.get(), holder.isPresent());
+        }
+        return finding;
+    }
+
+    private static Optional<String> findAcquireTime(GuardSnapshot seen) {
+        for (ObservedLease lease : seen.leases()) {
+            Optional<LeaseView.Holder> holder = lease.view().liveHolder();
+            if (holder.isPresent()) {
+                return Optional.of(holder.get().acquired().truncatedTo(ChronoUnit.SECONDS).toString());
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Why a lease has no holder, and will get none without a person. */
-    private Optional<String> stuck(GuardReport guard, GuardSnapshot seen) {
-        if (!isGuarded()) {
-            return live().filter(pod -> isPerOrdinal() && !pod.ready() && !pod.ending() && guard.blocked().isEmpty())
-                    .findFirst()
-                    .map(pod -> "its template has no guard, but a StatefulSet does not replace a pod that is not ready; run `kubectl -n "
-                            + key.namespace() + " delete pod " + pod.pod().getMetadata().getName() + "`");
+    private Optional<String> explainStuckGuard(GuardReport guard, GuardSnapshot seen) {
+        for (List<Pod> leasePods : seen.target().podsByLease().values()) {
+            if (leasePods.stream().allMatch(pod -> StuckGuard.of(pod).isPresent())) {
+                return StuckGuard.of(leasePods.getFirst());
+            }
         }
         boolean mayAcquire = isLabelled() && !seen.isPaused() && guard.blocked().isEmpty();
-        return seen.target().podsByLease().values().stream()
-                .filter(its -> its.stream().allMatch(pod -> StuckGuard.of(pod).isPresent()))
-                .findFirst().flatMap(its -> StuckGuard.of(its.getFirst()))
-                .or(() -> seen.leases().stream().filter(_ -> mayAcquire)
-                        .flatMap(lease -> StuckGuard.atFreeLease(lease, seen.now()).stream()).findFirst());
+        if (!mayAcquire) {
+            return Optional.empty();
+        }
+        for (ObservedLease lease : seen.leases()) {
+            Optional<String> why = StuckGuard.atFreeLease(lease, seen.now());
+            if (why.isPresent()) {
+                return why;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Why a guarded pod stays although the guard was taken off its template. */
+    private Optional<String> explainStuckRemoval(GuardReport guard) {
+        if (!isPerOrdinal() || guard.blocked().isPresent()) {
+            return Optional.empty();
+        }
+        for (PodFacts pod : livePods()) {
+            if (!pod.ready() && !pod.ending()) {
+                String command = "kubectl -n " + key.namespace() + " delete pod " + pod.pod().getMetadata().getName();
+                return Optional.of("its template has no guard, but a StatefulSet does not replace a pod that is not"
+                        + " ready; run `" + command + "`");
+            }
+        }
+        return Optional.empty();
     }
 
     /** What its object and its pods suggest; {@code since} is when the holder got the lease. */
-    private Finding finding(Optional<PodFacts> holder, Optional<String> since) {
-        if (object.isEmpty() && standby.isPresent() && !live().allMatch(PodFacts::ending)) {
+    private Finding diagnosePods(Optional<PodFacts> holder, Optional<String> since) {
+        List<PodFacts> live = livePods();
+        boolean allEnding = live.stream().allMatch(PodFacts::ending);
+        if (object.isEmpty() && standby.isPresent() && !allEnding) {
             return unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
                     "it is gone or has no guard, and its standbys remain;"
                             + " inject it again, or delete Deployment " + standby.get().getMetadata().getName(),
@@ -236,12 +292,13 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         }
         if (!isGuarded()) {
             // No pod waits for a guarded ordinal: Kubernetes replaces them one by one.
-            return live().allMatch(PodFacts::ending) || isPerOrdinal()
-                    ? healthy(Phase.Stopping, holder.isPresent())
-                    : unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
-                            "its template has no guard, and unguarded pods wait until the guarded ones are gone;"
-                                    + " if this lasts, inject it again, or scale it to 0 and then apply the output of `highlander uninject`",
-                            holder.isPresent());
+            if (allEnding || isPerOrdinal()) {
+                return healthy(Phase.Stopping, holder.isPresent());
+            }
+            return unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
+                    "its template has no guard, and unguarded pods wait until the guarded ones are gone;"
+                            + " if this lasts, inject it again, or scale it to 0 and then apply the output of `highlander uninject`",
+                    holder.isPresent());
         }
         if (object.orElseThrow() instanceof CronJob cron) {
             boolean suspended = Boolean.TRUE.equals(cron.getSpec().getSuspend());
@@ -251,12 +308,12 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
             return healthy(Phase.Suspended, holder.isPresent());
         }
         if (holder.isPresent()) {
-            return findingOf(holder.get(), since);
+            return diagnoseHolder(holder.get(), since);
         }
-        if (live().findAny().isEmpty()) {
+        if (live.isEmpty()) {
             return unhealthy(Phase.Pending, Reason.NoPod, "it has no guarded pod; the events may say why", false);
         }
-        if (live().anyMatch(pod -> pod.waitingFor().equals("CrashLoopBackOff"))) {
+        if (live.stream().anyMatch(pod -> pod.waitingFor().equals("CrashLoopBackOff"))) {
             return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         // A pod at its gate looks like one that runs, until the guard's part is added.
@@ -266,14 +323,14 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     /** A holder keeps the lease while it initialises and during a back-off. */
-    private Finding findingOf(PodFacts holder, Optional<String> since) {
+    private Finding diagnoseHolder(PodFacts holder, Optional<String> since) {
         if (holder.waitingFor().equals("CrashLoopBackOff") || holder.exit().isPresent()) {
             return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         if (holder.phase().equals("Pending") || !holder.waitingFor().isEmpty()) {
             return unhealthy(Phase.Pending, Reason.Starting, "the holder's program has not started yet", false);
         }
-        long ready = live().filter(PodFacts::ready).count();
+        int ready = countReadyPods();
         if (isPerOrdinal() && holder.ready() && ready < replicas(object)) {
             return unhealthy(Phase.Running, Reason.NotReady,
                     ready + " of " + replicas(object) + " pods are guarded and ready", true);
@@ -288,41 +345,58 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     private Finding unhealthy(Phase phase, Reason reason, String message, boolean active) {
-        String error = live().map(PodFacts::lastError).filter(text -> !text.isEmpty()).findFirst().orElse("");
-        return new Finding(phase, reason.name(), message, active, false, false, error, Optional.empty());
+        return new Finding(phase, reason.name(), message, active, false, false, findLastError(), Optional.empty());
     }
 
-    private Map<String, Object> settings() {
+    private String findLastError() {
+        for (PodFacts pod : livePods()) {
+            String error = pod.lastError();
+            if (!error.isEmpty()) {
+                return error;
+            }
+        }
+        return "";
+    }
+
+    private Map<String, Object> collectSettings() {
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("kind", kindOf(key));
+        if (object.isEmpty()) {
+            return settings;
+        }
         // A labelled template shows nothing of the guard.
-        Optional<HasMetadata> guarded = isLabelled() && !pods.isEmpty() ? Optional.of(pods.getFirst()) : object;
-        guarded.flatMap(PodTemplates::of).map(PodTemplates::main).ifPresent(main -> {
-            settings.put("container", main.getName());
-            settings.put("image", requireNonNullElse(main.getImage(), ""));
-        });
-        guarded.flatMap(InjectedWorkload::podOf).flatMap(GuardedPod::leaseDuration)
-                .ifPresent(duration -> settings.put("leaseDuration", Spans.format(duration)));
-        object.ifPresent(found -> {
-            if (found instanceof CronJob cron) {
-                settings.put("schedule", cron.getSpec().getSchedule());
-            } else {
-                settings.put("replicas", replicas());
-            }
-        });
+        HasMetadata guarded = isLabelled() && !pods.isEmpty() ? pods.getFirst() : object.get();
+        Optional<Container> main = PodTemplates.of(guarded).map(PodTemplates::main);
+        if (main.isPresent()) {
+            settings.put("container", main.get().getName());
+            settings.put("image", requireNonNullElse(main.get().getImage(), ""));
+        }
+        Optional<Duration> leaseDuration = podOf(guarded).flatMap(GuardedPod::leaseDuration);
+        if (leaseDuration.isPresent()) {
+            settings.put("leaseDuration", Spans.format(leaseDuration.get()));
+        }
+        if (object.get() instanceof CronJob cron) {
+            settings.put("schedule", cron.getSpec().getSchedule());
+        } else {
+            settings.put("replicas", replicas());
+        }
         return settings;
     }
 
-    private Stream<PodFacts> live() {
-        return pods.stream().map(PodFacts::new).filter(pod -> !pod.ended());
+    private List<PodFacts> livePods() {
+        return pods.stream().map(PodFacts::new).filter(pod -> !pod.ended()).toList();
+    }
+
+    private int countReadyPods() {
+        return (int) livePods().stream().filter(PodFacts::ready).count();
     }
 
     private boolean isGuarded() {
-        return object.flatMap(InjectedWorkload::keyOf).isPresent();
+        return object.isPresent() && keyOf(object.get()).isPresent();
     }
 
     private boolean isLabelled() {
-        return object.filter(InjectedMarks::hasGuardLabel).isPresent();
+        return object.isPresent() && InjectedMarks.hasGuardLabel(object.get());
     }
 
     private boolean isPerOrdinal() {
@@ -342,7 +416,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     private static Optional<Pod> podOf(HasMetadata object) {
-        return PodTemplates.of(object).map(PodTemplateSpec::getSpec)
-                .map(spec -> new Pod("v1", "Pod", object.getMetadata(), spec, null));
+        Optional<PodSpec> template = PodTemplates.of(object).map(PodTemplateSpec::getSpec);
+        return template.map(spec -> new Pod("v1", "Pod", object.getMetadata(), spec, null));
     }
 }

@@ -25,12 +25,13 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Adds the guard to Deployments, StatefulSets and CronJobs. The pods of an object share one lease, unless each has claims of its own. */
 public final class Injector {
@@ -77,42 +78,60 @@ public final class Injector {
      */
     public KustomizePatches patches(Manifest manifest) {
         List<ManifestObject> before = manifest.objects().stream()
-                .map(object -> new ManifestObject(object.tree().deepCopy())).toList();
-        forEach(before, object -> {
+                .map(object -> new ManifestObject(object.tree().deepCopy()))
+                .toList();
+        tryEach(before, object -> {
             if (object.isWorkload() && object.isGuarded()) {
                 throw object.error("it is guarded already; patches need the chart as it is without the guard");
             }
         });
         inject(manifest, false);
-        manifest.added().stream().filter(Standbys::isStandbyObject).forEach(standbys -> warnings.accept(standbys
-                + " does not follow the chart; inject again with each new image, or the standbys stop taking over"));
-        manifest.added().stream().filter(object -> object.is("Job")).forEach(AdoptionJob::removeDeadline);
+        for (ManifestObject added : manifest.added()) {
+            if (Standbys.isStandbyObject(added)) {
+                warnings.accept(added
+                        + " does not follow the chart; inject again with each new image, or the standbys stop taking over");
+            }
+            if (added.is("Job")) {
+                AdoptionJob.removeDeadline(added);
+            }
+        }
         return new KustomizePatches(before, manifest.objects(), manifest.added());
     }
 
     private void inject(Manifest manifest, boolean pinned) {
         List<ManifestObject> all = manifest.objects();
         List<ManifestObject> selected = Selection.of(manifest, options.only(), MOST_UNASKED_REPLICAS, warnings);
-        List<ManifestObject> chosen = selected.stream().filter(object -> !object.isGuarded()).toList();
-        Entrypoints entrypoints = new Entrypoints(options, all.stream().filter(ManifestObject::isWorkload).toList(),
-                registries, pinned, warnings);
+        List<ManifestObject> unguarded = selected.stream().filter(object -> !object.isGuarded()).toList();
+        List<ManifestObject> workloads = all.stream().filter(ManifestObject::isWorkload).toList();
+        Entrypoints entrypoints = new Entrypoints(options, workloads, registries, pinned, warnings);
         List<Target> targets = new ArrayList<>();
-        forEach(chosen, object -> targets.add(target(object, all)));
-        List<String> images = targets.stream()
-                .flatMap(target -> entrypoints.takerOfGeneral(target.object, target.main).stream()).distinct().toList();
+        tryEach(unguarded, object -> targets.add(toTarget(object, all)));
+        checkEntrypointIsUnambiguous(targets, entrypoints);
+        tryEach(targets, target -> {
+            for (ManifestObject other : all) {
+                if (Standbys.belongsTo(other, target.object)) {
+                    manifest.remove(other);
+                }
+            }
+            manifest.replace(target.object, guard(target, entrypoints, all));
+        });
+        tryEach(selected, object -> PrePulls.update(manifest, object, options, sharedMetadata(object), warnings));
+    }
+
+    private static void checkEntrypointIsUnambiguous(List<Target> targets, Entrypoints entrypoints) {
+        SequencedSet<String> images = new LinkedHashSet<>();
+        for (Target target : targets) {
+            entrypoints.takerOfGeneral(target.object, target.main).ifPresent(images::add);
+        }
         if (images.size() > 1) {
             throw new ManifestException("--entrypoint would go to " + images.size() + " images, "
                     + String.join(" and ", images)
                     + "; name the image or container of each, as in --entrypoint " + images.getFirst() + "=WORD");
         }
-        forEach(targets, target -> {
-            all.stream().filter(other -> Standbys.belongsTo(other, target.object)).forEach(manifest::remove);
-            manifest.replace(target.object, guard(target, entrypoints, all));
-        });
-        forEach(selected, object -> PrePulls.update(manifest, object, options, sharedMetadata(object), warnings));
     }
 
-    private static <T> void forEach(List<T> items, Consumer<T> action) {
+    /** Applies an action to every item, and then throws all their problems together. */
+    private static <T> void tryEach(List<T> items, Consumer<T> action) {
         List<String> problems = new ArrayList<>();
         for (T item : items) {
             try {
@@ -126,7 +145,7 @@ public final class Injector {
         }
     }
 
-    private Target target(ManifestObject object, List<ManifestObject> all) {
+    private Target toTarget(ManifestObject object, List<ManifestObject> all) {
         if (object.name().isEmpty()) {
             throw new ManifestException(
                     "a " + object.kind() + " has no metadata.name, after which its Lease would be named");
@@ -140,14 +159,16 @@ public final class Injector {
     static Container checkedMain(ManifestObject object, PodSpec pod, Optional<String> option,
             List<ManifestObject> all) {
         Annotations annotations = new Annotations(object);
-        List<GuardRules.Obstacle> obstacles = GuardRules.of(pod);
-        if (!obstacles.isEmpty()) {
-            throw new ManifestException(obstacles.stream()
-                    .map(found -> object + ": " + ManifestObject.field(object.template()) + ".spec." + found.field()
-                            + ": found `" + found.found() + "`, " + found.expected())
-                    .collect(Collectors.joining("\n")));
+        List<String> problems = new ArrayList<>();
+        for (GuardRules.Obstacle obstacle : GuardRules.of(pod)) {
+            String field = ManifestObject.field(object.template()) + ".spec." + obstacle.field();
+            problems.add(object + ": " + field + ": found `" + obstacle.found() + "`, " + obstacle.expected());
         }
-        Container main = MainContainer.of(object, pod, annotations.container().or(() -> option), all);
+        if (!problems.isEmpty()) {
+            throw new ManifestException(String.join("\n", problems));
+        }
+        Optional<String> name = annotations.container().or(() -> option);
+        Container main = MainContainer.of(object, pod, name, all);
         if (annotations.passive().contains(main.getName())) {
             throw object.error(PASSIVE + " names " + main.getName() + ", the main container; remove it there, or name"
                     + " another in the annotation " + Annotations.PREFIX + "container");
@@ -160,8 +181,8 @@ public final class Injector {
         ManifestObject object = target.object;
         PodSpec pod = target.pod;
         Consumer<String> warn = warning -> warnings.accept(object + ": " + warning);
-        GuardShape shape = shape(target, all, warn);
-        GuardSettings settings = settings(target, shape.standbys() > 0);
+        GuardShape shape = chooseShape(target, all, warn);
+        GuardSettings settings = createSettings(target, shape.standbys() > 0);
         boolean hasStandbyObject = shape.standbys() > 0 && !options.keepReplicas();
         object.setPodSpec(pod);
         JsonNode before = object.tree().deepCopy();
@@ -171,23 +192,23 @@ public final class Injector {
         pins.unify();
         setRollout(target, shape);
         guardPod(target, settings, shape, all, warn);
-        List<ManifestObject> objects = new ArrayList<>(objects(
-                GuardRights.forManifest(settings,
-                        settings.perOrdinal() ? OrdinalLeases.withReserve(object.ordinals()) : 1, pod,
-                        options.agent().policyInstalled(), sharedMetadata(object))));
+        int ordinals = settings.perOrdinal() ? OrdinalLeases.withReserve(object.ordinals()) : 1;
+        List<HasMetadata> rights = GuardRights.forManifest(settings, ordinals, pod, options.agent().policyInstalled(),
+                sharedMetadata(object));
+        List<ManifestObject> objects = toManifestObjects(rights);
         if (objects.stream().noneMatch(right -> right.is("Secret"))) {
             GuardTemplate.removeTokenSecret(pod);
         }
         if (shape.standbys() > 0) {
             HolderServices.selectHolder(object, all, warnings);
-            Standbys.allowReading(object, hasStandbyObject,
-                    objects.stream().filter(right -> right.is("Role")).findFirst().orElseThrow());
+            ManifestObject role = objects.stream().filter(right -> right.is("Role")).findFirst().orElseThrow();
+            Standbys.allowReading(object, hasStandbyObject, role);
         }
         if (hasStandbyObject) {
             GuardTemplate.setVariable(pod, Variable.GUARD_PRIMARY, Standbys.primary(object));
         }
         if (shape.keepsOldPod() && options.antiAffinity()) {
-            objects.addAll(objects(AdoptionJob.of(object.name(), pod, sharedMetadata(object))));
+            objects.addAll(toManifestObjects(AdoptionJob.of(object.name(), pod, sharedMetadata(object))));
         }
         object.setPodSpec(pod);
         mark(target);
@@ -199,20 +220,20 @@ public final class Injector {
             objects.add(Standbys.of(object, object.replicas() == 0 ? 0 : shape.standbys(), all));
         }
         Original.record(before, object);
-        Preflight
-                .warnings(object, pod, all,
-                        new Controller.Unknown("the manifest does not show the controller's settings"), shape)
-                .forEach(warn);
+        Controller controller = new Controller.Unknown("the manifest does not show the controller's settings");
+        Preflight.warnings(object, pod, all, controller, shape).forEach(warn);
         return objects;
     }
 
-    private GuardShape shape(Target target, List<ManifestObject> all, Consumer<String> warn) {
+    private GuardShape chooseShape(Target target, List<ManifestObject> all, Consumer<String> warn) {
         ManifestObject object = target.object;
-        int standbys = standbys(target);
-        Optional<String> obstacle = standbys > 0
-                ? Standbys.obstacle(object, target.pod, options.keepReplicas() && object.replicas() > 1, all)
-                : Optional.empty();
-        obstacle.ifPresent(why -> warn.accept("no standby: " + why));
+        int standbys = countStandbys(target);
+        Optional<String> obstacle = Optional.empty();
+        if (standbys > 0) {
+            boolean amongReplicas = options.keepReplicas() && object.replicas() > 1;
+            obstacle = Standbys.obstacle(object, target.pod, amongReplicas, all);
+            obstacle.ifPresent(why -> warn.accept("no standby: " + why));
+        }
         boolean keptApart = options.antiAffinity() && object.text("/spec/template/spec/nodeName").isEmpty();
         // Standbys among its own replicas are replaced one by one, which keeps an old pod too.
         boolean keepOldPod = !(standbys > 0 && options.keepReplicas())
@@ -221,14 +242,16 @@ public final class Injector {
                 obstacle.isPresent() ? 0 : standbys, keepOldPod, PASSIVE);
         shape.warnings().forEach(warn);
         if (shape.standbys() > 0) {
-            UpdateStrategy.unknownClaims(object, target.pod, all).forEach(claim -> warn.accept("claim " + claim
-                    + " is not in the manifest. Unless it is ReadWriteMany, a standby on another node cannot mount it;"
-                    + " then pass --standbys 0"));
+            for (String claim : UpdateStrategy.unknownClaims(object, target.pod, all)) {
+                warn.accept("claim " + claim
+                        + " is not in the manifest. Unless it is ReadWriteMany, a standby on another node cannot mount it;"
+                        + " then pass --standbys 0");
+            }
         }
         return shape;
     }
 
-    private int standbys(Target target) {
+    private int countStandbys(Target target) {
         ManifestObject object = target.object;
         if (object.is(ManifestObject.CRON_JOB)) {
             if (target.annotations.standbys().orElse(0) > 0) {
@@ -240,7 +263,8 @@ public final class Injector {
         if (Selection.isPerOrdinal(object)) {
             return 0;
         }
-        int standbys = target.annotations.standbys().or(options::standbys).orElse(Math.max(0, object.replicas() - 1));
+        Optional<Integer> requested = target.annotations.standbys().or(options::standbys);
+        int standbys = requested.orElse(Math.max(0, object.replicas() - 1));
         if (standbys > Guard.MOST_STANDBYS) {
             throw object.error("spec.replicas: found `" + object.replicas() + "`, expected at most "
                     + (Guard.MOST_STANDBYS + 1) + ", as all but one become standbys; lower it, or pass --standbys");
@@ -252,12 +276,17 @@ public final class Injector {
         target.annotations.withoutEffect(target.pod, target.main).forEach(warn);
         entrypoints.complete(target.object, target.pod, target.main);
         Set<String> passive = target.annotations.passive();
-        PodContainers.all(target.pod)
-                .filter(container -> !passive.contains(container.getName())
-                        && !container.getName().equals(target.main.getName()))
-                .forEach(container -> entrypoints.completeIfKnown(target.object, target.pod, container)
-                        .ifPresent(why -> warn.accept("container " + container.getName() + ": " + why
-                                + ". Or give it as --entrypoint '" + container.getName() + "=[\"WORD\", \"WORD\"]'")));
+        for (Container container : PodContainers.all(target.pod).toList()) {
+            String name = container.getName();
+            if (passive.contains(name) || name.equals(target.main.getName())) {
+                continue;
+            }
+            Optional<String> problem = entrypoints.completeIfKnown(target.object, target.pod, container);
+            if (problem.isPresent()) {
+                warn.accept("container " + name + ": " + problem.get()
+                        + ". Or give it as --entrypoint '" + name + "=[\"WORD\", \"WORD\"]'");
+            }
+        }
     }
 
     /** Before the pod is guarded. No lease ever gets more than one replica, unless the user insists. */
@@ -307,12 +336,13 @@ public final class Injector {
         }
     }
 
-    private GuardSettings settings(Target target, boolean standbys) {
+    private GuardSettings createSettings(Target target, boolean standbys) {
         Duration lease = target.annotations.leaseDuration().orElse(options.leaseDuration());
         Duration tolerance = target.annotations.outageTolerance(lease, options.outageTolerance());
-        return new GuardSettings(target.object.guardName(), lease, Selection.isPerOrdinal(target.object), standbys, "",
-                options.agent().image(),
-                Optional.empty()).withOutageTolerance(tolerance);
+        boolean perOrdinal = Selection.isPerOrdinal(target.object);
+        GuardSettings settings = new GuardSettings(target.object.guardName(), lease, perOrdinal, standbys, "",
+                options.agent().image(), Optional.empty());
+        return settings.withOutageTolerance(tolerance);
     }
 
     private static void guardRuns(ManifestObject cron, PodSpec pod) {
@@ -327,7 +357,8 @@ public final class Injector {
         ManifestObject object = target.object;
         for (String place : List.of("", object.template())) {
             ObjectNode labels = object.mapping(place + "/metadata/labels").put(InjectedMarks.INJECTED, "true");
-            target.annotations.tenant().or(options::tenant).ifPresent(tenant -> labels.put(Marks.TENANT, tenant));
+            Optional<String> tenant = target.annotations.tenant().or(options::tenant);
+            tenant.ifPresent(name -> labels.put(Marks.TENANT, name));
         }
         object.mapping(object.template() + "/metadata/annotations").put(Marks.MAIN_CONTAINER, target.main.getName());
     }
@@ -336,15 +367,22 @@ public final class Injector {
     private static ObjectMeta sharedMetadata(ManifestObject object) {
         ObjectMetaBuilder common = new ObjectMetaBuilder()
                 .withNamespace(object.namespace().isEmpty() ? null : object.namespace())
-                .addToLabels(InjectedMarks.INJECTED, "true").addToAnnotations(RIGHTS_OF, object.guardName());
+                .addToLabels(InjectedMarks.INJECTED, "true")
+                .addToAnnotations(RIGHTS_OF, object.guardName());
         Map<String, String> inherited = object.texts("/metadata/annotations");
         inherited.keySet().retainAll(INHERITED);
         return common.addToAnnotations(inherited).build();
     }
 
-    private static List<ManifestObject> objects(List<HasMetadata> added) {
-        added.stream().map(HasMetadata::getMetadata)
-                .forEach(metadata -> metadata.getAnnotations().remove(RIGHTS_OF, metadata.getName()));
-        return added.stream().map(object -> new ManifestObject(ManifestObject.JSON.valueToTree(object))).toList();
+    private static List<ManifestObject> toManifestObjects(List<HasMetadata> added) {
+        for (HasMetadata object : added) {
+            ObjectMeta metadata = object.getMetadata();
+            metadata.getAnnotations().remove(RIGHTS_OF, metadata.getName());
+        }
+        List<ManifestObject> objects = new ArrayList<>();
+        for (HasMetadata object : added) {
+            objects.add(new ManifestObject(ManifestObject.JSON.valueToTree(object)));
+        }
+        return objects;
     }
 }

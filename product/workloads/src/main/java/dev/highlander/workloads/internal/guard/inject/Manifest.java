@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.guard.inject;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.document.Problem;
@@ -11,13 +12,14 @@ import dev.highlander.resources.document.YamlDocument;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A file of Kubernetes objects that can be edited. Documents that are not changed are written as they were read, comments included. */
 public final class Manifest {
@@ -48,7 +50,8 @@ public final class Manifest {
      * @throws ManifestException if it is neither
      */
     public static Manifest read(String source, String text) {
-        return new Manifest(source, jsonStream(text).orElseGet(() -> yamlDocuments(source, text)));
+        List<Document> documents = readJsonStream(text).orElseGet(() -> readYamlDocuments(source, text));
+        return new Manifest(source, documents);
     }
 
     String source() {
@@ -57,15 +60,27 @@ public final class Manifest {
 
     /** Its objects, also those in lists. */
     public List<ManifestObject> objects() {
-        return documents.stream().flatMap(document -> objects(document.edited)).map(ManifestObject::new).toList();
+        List<ObjectNode> trees = new ArrayList<>();
+        for (Document document : documents) {
+            trees.addAll(flatten(document.edited));
+        }
+        return trees.stream().map(ManifestObject::new).toList();
     }
 
     /** The settings of a KRM function, if this is the ResourceList that Kustomize passes to one. */
     public Map<String, JsonNode> functionConfig() {
-        return documents.stream().filter(document -> document.read.path("kind").asText().equals("ResourceList"))
-                .map(document -> document.read.path("functionConfig"))
-                .flatMap(config -> config.path(config.has("spec") ? "spec" : "data").propertyStream())
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last));
+        Map<String, JsonNode> settings = new HashMap<>();
+        for (Document document : documents) {
+            if (!document.read.path("kind").asText().equals("ResourceList")) {
+                continue;
+            }
+            JsonNode config = document.read.path("functionConfig");
+            JsonNode fields = config.path(config.has("spec") ? "spec" : "data");
+            for (Map.Entry<String, JsonNode> field : fields.properties()) {
+                settings.merge(field.getKey(), field.getValue(), (_, last) -> last);
+            }
+        }
+        return settings;
     }
 
     /** Writes these objects in the place of one. */
@@ -75,8 +90,9 @@ public final class Manifest {
 
     /** Writes an object after another, or after what replaces that. */
     void append(ManifestObject object, ManifestObject added) {
-        replacements.put(object.tree(),
-                Stream.concat(replaced(object.tree()).stream(), Stream.of(added.tree())).toList());
+        List<JsonNode> written = new ArrayList<>(applyReplacements(object.tree()));
+        written.add(added.tree());
+        replacements.put(object.tree(), written);
     }
 
     void remove(ManifestObject object) {
@@ -85,100 +101,127 @@ public final class Manifest {
 
     /** The objects that edits have put beside those that were read. */
     List<ManifestObject> added() {
-        return objects().stream().map(ManifestObject::tree)
-                .flatMap(read -> replaced(read).stream().filter(written -> !written.equals(read)))
-                .map(tree -> new ManifestObject((ObjectNode) tree)).toList();
+        List<ManifestObject> added = new ArrayList<>();
+        for (ManifestObject object : objects()) {
+            for (JsonNode written : applyReplacements(object.tree())) {
+                if (!written.equals(object.tree())) {
+                    added.add(new ManifestObject((ObjectNode) written));
+                }
+            }
+        }
+        return Collections.unmodifiableList(added);
     }
 
     /** The text with all edits. */
     public String text() {
         StringBuilder text = new StringBuilder();
         for (Document document : documents) {
-            List<JsonNode> written = replaced(document.edited);
+            List<JsonNode> written = applyReplacements(document.edited);
             if (written.equals(List.of(document.read))) {
                 text.append(document.text);
                 continue;
             }
-            // Helm names the template in a comment.
-            String comments = document.text.lines().dropWhile(line -> line.startsWith("---"))
-                    .takeWhile(line -> line.startsWith("#")).map(line -> line + "\n").collect(Collectors.joining());
-            written.forEach(object -> text.append("---\n").append(comments).append(KubectlYaml.write(object)));
+            String comments = findLeadingComments(document.text);
+            for (JsonNode object : written) {
+                text.append("---\n").append(comments).append(KubectlYaml.write(object));
+            }
         }
         return text.toString();
     }
 
-    private List<JsonNode> replaced(JsonNode node) {
+    /** Helm names the template in a comment. */
+    private static String findLeadingComments(String document) {
+        return document.lines()
+                .dropWhile(line -> line.startsWith("---"))
+                .takeWhile(line -> line.startsWith("#"))
+                .map(line -> line + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private List<JsonNode> applyReplacements(JsonNode node) {
         if (!isList(node)) {
             return replacements.getOrDefault(node, List.of(node));
         }
         ObjectNode list = JSON.objectNode().setAll((ObjectNode) node);
-        list.putArray("items")
-                .addAll(node.path("items").valueStream().flatMap(item -> replaced(item).stream()).toList());
+        ArrayNode items = list.putArray("items");
+        for (JsonNode item : node.path("items")) {
+            items.addAll(applyReplacements(item));
+        }
         return List.of(list);
     }
 
-    private static Stream<ObjectNode> objects(JsonNode node) {
-        return isList(node)
-                ? node.path("items").valueStream().flatMap(Manifest::objects)
-                : node instanceof ObjectNode object ? Stream.of(object) : Stream.empty();
+    /** An object itself, or the objects in a list. */
+    private static List<ObjectNode> flatten(JsonNode node) {
+        if (!isList(node)) {
+            return node instanceof ObjectNode object ? List.of(object) : List.of();
+        }
+        List<ObjectNode> objects = new ArrayList<>();
+        for (JsonNode item : node.path("items")) {
+            objects.addAll(flatten(item));
+        }
+        return objects;
     }
 
     private static boolean isList(JsonNode node) {
         return node.path("kind").asText().endsWith("List") && node.path("items").isArray();
     }
 
-    private static Optional<List<Document>> jsonStream(String text) {
+    private static Optional<List<Document>> readJsonStream(String text) {
         String plain = text.replaceFirst("^\\uFEFF", "");
         if (!plain.stripLeading().startsWith("{")) {
             return Optional.empty();
         }
         try (MappingIterator<JsonNode> values = ManifestObject.JSON.readerFor(JsonNode.class).readValues(plain)) {
             List<JsonNode> all = values.readAll();
-            return Optional.of(all.stream()
-                    .map(value -> new Document(all.size() == 1 ? text : "---\n" + KubectlYaml.write(value),
-                            typed(value)))
-                    .toList());
+            List<Document> documents = new ArrayList<>();
+            for (JsonNode value : all) {
+                String written = all.size() == 1 ? text : "---\n" + KubectlYaml.write(value);
+                documents.add(new Document(written, toPlainList(value)));
+            }
+            return Optional.of(documents);
         } catch (IOException _) {
             return Optional.empty(); // YAML's flow style begins the same way, and its parser reports what is wrong
         }
     }
 
-    private static List<Document> yamlDocuments(String source, String text) {
+    private static List<Document> readYamlDocuments(String source, String text) {
         List<Document> documents = new ArrayList<>();
         for (String part : SEPARATOR.split(text, -1)) {
             Problems problems = new Problems();
-            Optional<Value> value = YamlDocument.readManifest(source + ", document " + (documents.size() + 1),
-                    part.replaceFirst("^---#", "--- #"), problems);
+            String name = source + ", document " + (documents.size() + 1);
+            Optional<Value> value = YamlDocument.readManifest(name, part.replaceFirst("^---#", "--- #"), problems);
             if (problems.hasErrors()) {
-                throw new ManifestException(
-                        problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
+                List<String> messages = problems.list().stream().map(Problem::toString).toList();
+                throw new ManifestException(String.join("\n", messages));
             }
-            documents
-                    .add(new Document(part, value.map(Manifest::json).map(Manifest::typed).orElse(JSON.missingNode())));
+            JsonNode tree = value.isPresent() ? toPlainList(toJson(value.get())) : JSON.missingNode();
+            documents.add(new Document(part, tree));
         }
         return documents;
     }
 
     /** The items of a DeploymentList, as the API server sends it, name no kind. Rights can only be added to a plain List. */
-    private static JsonNode typed(JsonNode node) {
+    private static JsonNode toPlainList(JsonNode node) {
         String kind = node.path("kind").asText();
         if (isList(node) && List.of("DeploymentList", "StatefulSetList", "CronJobList").contains(kind)) {
-            objects(node).forEach(item -> item.put("kind", kind.replace("List", "")).set("apiVersion",
-                    node.path("apiVersion")));
+            for (ObjectNode item : flatten(node)) {
+                item.put("kind", kind.replace("List", ""));
+                item.set("apiVersion", node.path("apiVersion"));
+            }
             ((ObjectNode) node).put("apiVersion", "v1").put("kind", "List");
         }
         return node;
     }
 
-    private static JsonNode json(Value value) {
+    private static JsonNode toJson(Value value) {
         return switch (value) {
             case Value.Mapping mapping -> {
                 ObjectNode object = JSON.objectNode();
-                mapping.members().forEach((name, member) -> object.set(name, json(member.value())));
+                mapping.members().forEach((name, member) -> object.set(name, toJson(member.value())));
                 yield object;
             }
             case Value.Sequence sequence ->
-                JSON.arrayNode().addAll(sequence.items().stream().map(Manifest::json).toList());
+                JSON.arrayNode().addAll(sequence.items().stream().map(Manifest::toJson).toList());
             case Value.Scalar scalar -> switch (scalar.look()) {
                 case TEXT -> JSON.textNode(scalar.text());
                 case NOTHING -> JSON.nullNode();

@@ -28,35 +28,29 @@ public final class Selection {
      */
     static List<ManifestObject> of(Manifest manifest, Set<String> only, int mostReplicas, Consumer<String> warnings) {
         List<ManifestObject> all = manifest.objects();
-        List<ManifestObject> workloads = all.stream()
-                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
+        List<ManifestObject> workloads = selectWorkloads(all);
         requireNames(manifest, only);
-        List<ManifestObject> asked = workloads.stream().filter(object -> only.isEmpty()
-                ? new Annotations(object).enabled().orElse(false)
-                : only.stream().anyMatch(name -> isCalled(object, name))).toList();
+        List<ManifestObject> asked = workloads.stream().filter(object -> isAskedFor(object, only)).toList();
         boolean explicit = !only.isEmpty() || !asked.isEmpty();
-        List<ManifestObject> enabled = explicit
-                ? asked
-                : workloads.stream().filter(object -> new Annotations(object).enabled().orElse(true)).toList();
+        List<ManifestObject> enabled = explicit ? asked : workloads.stream().filter(Selection::isNotDisabled).toList();
         List<ManifestObject> chosen = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
         for (ManifestObject object : enabled) {
-            whyNoSingleton(object, all).or(() -> explicit ? Optional.empty() : whyOnlyIfAsked(object, all))
-                    .filter(_ -> !object.isGuarded()).ifPresentOrElse(
-                            why -> skipped.add(object + " is not guarded: " + why), () -> chosen.add(object));
+            Optional<String> objection = whyNoSingleton(object, all);
+            if (objection.isEmpty() && !explicit) {
+                objection = whyOnlyIfAsked(object, all);
+            }
+            if (objection.isPresent() && !object.isGuarded()) {
+                skipped.add(object + " is not guarded: " + objection.get());
+            } else {
+                chosen.add(object);
+            }
         }
         if (!skipped.isEmpty() && (explicit || chosen.isEmpty())) {
             throw new ManifestException(String.join("\n", skipped));
         }
-        List<String> unasked = chosen.stream()
-                .filter(object -> !explicit && !object.isGuarded() && object.replicas() > mostReplicas
-                        && new Annotations(object).standbys().isEmpty())
-                .map(object -> object + " has " + object.replicas() + " replicas, of which only one would run its"
-                        + " program; name the objects that are singletons with --only, or annotate this one with "
-                        + Annotations.PREFIX + "enabled: \"false\"")
-                .toList();
-        if (!unasked.isEmpty()) {
-            throw new ManifestException(String.join("\n", unasked));
+        if (!explicit) {
+            requireFewReplicas(chosen, mostReplicas);
         }
         if (chosen.isEmpty() && (explicit || workloads.isEmpty())) {
             throw new ManifestException(manifest.source()
@@ -64,6 +58,36 @@ public final class Selection {
         }
         skipped.forEach(warnings);
         return chosen;
+    }
+
+    private static List<ManifestObject> selectWorkloads(List<ManifestObject> all) {
+        return all.stream().filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
+    }
+
+    private static boolean isAskedFor(ManifestObject object, Set<String> only) {
+        if (only.isEmpty()) {
+            return new Annotations(object).enabled().orElse(false);
+        }
+        return only.stream().anyMatch(name -> isCalled(object, name));
+    }
+
+    private static boolean isNotDisabled(ManifestObject object) {
+        return new Annotations(object).enabled().orElse(true);
+    }
+
+    private static void requireFewReplicas(List<ManifestObject> objects, int mostReplicas) {
+        List<String> problems = new ArrayList<>();
+        for (ManifestObject object : objects) {
+            if (!object.isGuarded() && object.replicas() > mostReplicas
+                    && new Annotations(object).standbys().isEmpty()) {
+                problems.add(object + " has " + object.replicas() + " replicas, of which only one would run its"
+                        + " program; name the objects that are singletons with --only, or annotate this one with "
+                        + Annotations.PREFIX + "enabled: \"false\"");
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new ManifestException(String.join("\n", problems));
+        }
     }
 
     /** Whether a name of {@code --only} means an object: {@code shop}, or as kubectl writes it, {@code deployment/shop}. */
@@ -79,15 +103,17 @@ public final class Selection {
 
     /** Rejects a name that no workload has. A pipeline would not show a warning, and would deploy the misspelt object unchanged. */
     static void requireNames(Manifest manifest, Set<String> only) {
-        List<ManifestObject> workloads = manifest.objects().stream()
-                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
+        List<ManifestObject> workloads = selectWorkloads(manifest.objects());
         List<String> names = workloads.stream().map(ManifestObject::name).toList();
         String known = names.isEmpty() ? "check the file" : "expected one of " + String.join(", ", names);
-        List<String> problems = only.stream()
-                .filter(name -> workloads.stream().noneMatch(object -> isCalled(object, name))).sorted()
-                .map(name -> "--only: " + manifest.source() + " has no Deployment, StatefulSet or CronJob `" + name
-                        + "`; " + NearestName.hint(name, names).orElse(known))
-                .toList();
+        List<String> problems = new ArrayList<>();
+        for (String name : only.stream().sorted().toList()) {
+            if (workloads.stream().noneMatch(object -> isCalled(object, name))) {
+                String hint = NearestName.hint(name, names).orElse(known);
+                problems.add("--only: " + manifest.source() + " has no Deployment, StatefulSet or CronJob `" + name
+                        + "`; " + hint);
+            }
+        }
         if (!problems.isEmpty()) {
             throw new ManifestException(String.join("\n", problems));
         }
@@ -105,20 +131,27 @@ public final class Selection {
             return Optional.of("spec.concurrencyPolicy is `Allow`, but the guard lets one run at a time;"
                     + " set `Forbid` or `Replace`");
         }
-        return all.stream().filter(other -> scales(other, object) && !staysAtOne(other)).findFirst()
-                .map(scaler -> scaler
+        for (ManifestObject scaler : all) {
+            if (scales(scaler, object) && !staysAtOne(scaler)) {
+                return Optional.of(scaler
                         + " scales it, and would only add standbys; remove the autoscaler, or limit it to 1 replica");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Why an object that can be guarded may not be meant. */
     private static Optional<String> whyOnlyIfAsked(ManifestObject object, List<ManifestObject> all) {
         if (isPerOrdinal(object)) {
-            return Optional
-                    .of("each ordinal has volumes of its own (spec.volumeClaimTemplates), so it may have a failover"
-                            + " of its own; to guard each ordinal by itself, name it with --only");
+            return Optional.of("each ordinal has volumes of its own (spec.volumeClaimTemplates), so it may have a"
+                    + " failover of its own; to guard each ordinal by itself, name it with --only");
         }
-        return all.stream().filter(other -> scales(other, object)).findFirst()
-                .map(scaler -> scaler + " scales it; to guard it all the same, name it with --only");
+        for (ManifestObject scaler : all) {
+            if (scales(scaler, object)) {
+                return Optional.of(scaler + " scales it; to guard it all the same, name it with --only");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether the replicas of an object each get a lease, instead of becoming standbys. */

@@ -11,12 +11,12 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Which images the next node has to pull. How long that takes cannot be told. */
 final class ImageDelays {
@@ -31,15 +31,19 @@ final class ImageDelays {
                 && next.stream().allMatch(ImageDelays::pullsNoImages)) {
             return List.of();
         }
-        List<Container> containers = facts.standby().map(ImageDelays::notStarted)
-                .orElseGet(() -> PodContainers.all(facts.holder().getSpec())).toList();
+        List<Container> containers = facts.standby().isPresent()
+                ? findNotStarted(facts.standby().get())
+                : PodContainers.all(facts.holder().getSpec()).toList();
         List<OutagePart> parts = new ArrayList<>();
         String prePull = facts.injected()
                 ? "pull in advance with `inject --pre-pull`"
                 : "pull in advance with `guard.prePull: true`";
         switch (facts.candidates()) {
-            case Candidates.Known(List<Node> nodes) ->
-                images(containers.stream()).forEach(image -> missing(image, nodes, prePull).ifPresent(parts::add));
+            case Candidates.Known(List<Node> nodes) -> {
+                for (String image : collectImages(containers)) {
+                    estimatePull(image, nodes, prePull).ifPresent(parts::add);
+                }
+            }
             case Candidates.Full _ -> {
             } // the next node does not exist yet
             case Candidates.Unknown(String why) -> {
@@ -49,10 +53,12 @@ final class ImageDelays {
                 }
             }
         }
-        images(containers.stream().filter(container -> "Always".equals(container.getImagePullPolicy())))
-                .forEach(image -> parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false,
-                        "image " + image + " has imagePullPolicy Always, so its start waits for the registry",
-                        "set IfNotPresent")));
+        List<Container> alwaysPulled = new ArrayList<>(containers);
+        alwaysPulled.removeIf(container -> !"Always".equals(container.getImagePullPolicy()));
+        for (String image : collectImages(alwaysPulled)) {
+            String message = "image " + image + " has imagePullPolicy Always, so its start waits for the registry";
+            parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false, message, "set IfNotPresent"));
+        }
         return parts;
     }
 
@@ -61,37 +67,66 @@ final class ImageDelays {
         return node.getMetadata().getLabels().containsKey(HostProgram.NODE_LABEL);
     }
 
-    private static Optional<OutagePart> missing(String image, List<Node> nodes, String remedy) {
-        List<Node> without = nodes.stream().filter(node -> listed(node).stream()
-                .flatMap(entry -> Stream.ofNullable(entry.getNames()).flatMap(List::stream)).map(ImageDelays::identity)
-                .noneMatch(identity(image)::equals))
-                .toList();
-        List<Node> lacking = without.stream()
-                .filter(node -> !listed(node).isEmpty() && listed(node).size() < MOST_LISTED).toList();
-        if (!lacking.isEmpty()) {
-            return Optional.of(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, true,
-                    "image " + image + " has to be pulled on " + names(lacking), remedy));
+    /** Empty if every node lists the image. */
+    private static Optional<OutagePart> estimatePull(String image, List<Node> nodes, String remedy) {
+        List<Node> notListing = nodes.stream().filter(node -> !listsImage(node, image)).toList();
+        if (notListing.isEmpty()) {
+            return Optional.empty();
         }
-        return Optional.of(without).filter(unsure -> !unsure.isEmpty())
-                .map(unsure -> new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false, "image " + image + " may be missing on "
-                        + names(unsure) + ", whose status does not list every image", remedy));
+        List<Node> lacking = notListing.stream().filter(ImageDelays::listsAllItsImages).toList();
+        if (!lacking.isEmpty()) {
+            String message = "image " + image + " has to be pulled on " + describe(lacking);
+            return Optional.of(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, true, message, remedy));
+        }
+        String message = "image " + image + " may be missing on " + describe(notListing)
+                + ", whose status does not list every image";
+        return Optional.of(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false, message, remedy));
+    }
+
+    private static boolean listsImage(Node node, String image) {
+        String wanted = identity(image);
+        for (ContainerImage listed : listedImages(node)) {
+            List<String> names = Objects.requireNonNullElse(listed.getNames(), List.of());
+            if (names.stream().anyMatch(name -> identity(name).equals(wanted))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean listsAllItsImages(Node node) {
+        int count = listedImages(node).size();
+        return count > 0 && count < MOST_LISTED;
     }
 
     /** A standby that waits in an init container has not pulled the later images. */
-    private static Stream<Container> notStarted(Pod standby) {
-        Set<String> started = Stream.ofNullable(standby.getStatus())
-                .flatMap(status -> Stream.concat(status.getInitContainerStatuses().stream(),
-                        status.getContainerStatuses().stream()))
-                .filter(status -> status.getState() != null && status.getState().getWaiting() == null)
-                .map(ContainerStatus::getName).collect(Collectors.toSet());
-        return PodContainers.all(standby.getSpec()).filter(container -> !started.contains(container.getName()));
+    private static List<Container> findNotStarted(Pod standby) {
+        List<ContainerStatus> statuses = new ArrayList<>();
+        if (standby.getStatus() != null) {
+            statuses.addAll(standby.getStatus().getInitContainerStatuses());
+            statuses.addAll(standby.getStatus().getContainerStatuses());
+        }
+        Set<String> started = new HashSet<>();
+        for (ContainerStatus status : statuses) {
+            if (status.getState() != null && status.getState().getWaiting() == null) {
+                started.add(status.getName());
+            }
+        }
+        return PodContainers.all(standby.getSpec()).filter(container -> !started.contains(container.getName()))
+                .toList();
     }
 
-    private static List<String> images(Stream<Container> containers) {
-        return containers.map(Container::getImage).filter(Objects::nonNull).distinct().toList();
+    private static Set<String> collectImages(List<Container> containers) {
+        Set<String> images = new LinkedHashSet<>();
+        for (Container container : containers) {
+            if (container.getImage() != null) {
+                images.add(container.getImage());
+            }
+        }
+        return images;
     }
 
-    private static List<ContainerImage> listed(Node node) {
+    private static List<ContainerImage> listedImages(Node node) {
         return node.getStatus() == null ? List.of() : node.getStatus().getImages();
     }
 
@@ -104,10 +139,9 @@ final class ImageDelays {
         return name.lastIndexOf(':') > name.lastIndexOf('/') ? name : name + ":latest";
     }
 
-    private static String names(List<Node> nodes) {
-        return (nodes.size() == 1 ? "node " : "nodes ")
-                + nodes.stream().limit(MOST_NAMED).map(node -> node.getMetadata().getName())
-                        .collect(Collectors.joining(", "))
-                + (nodes.size() > MOST_NAMED ? " and " + (nodes.size() - MOST_NAMED) + " more" : "");
+    private static String describe(List<Node> nodes) {
+        List<String> names = nodes.stream().limit(MOST_NAMED).map(node -> node.getMetadata().getName()).toList();
+        String more = nodes.size() > MOST_NAMED ? " and " + (nodes.size() - MOST_NAMED) + " more" : "";
+        return (nodes.size() == 1 ? "node " : "nodes ") + String.join(", ", names) + more;
     }
 }

@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ExecAction;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
+import io.fabric8.kubernetes.api.model.HTTPHeader;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
@@ -15,9 +16,10 @@ import io.fabric8.kubernetes.api.model.LifecycleHandlerBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,8 @@ public final class GatedProbes {
     private static final int AGENT_PROBE_SECONDS = 20;
     /** Those before the action. */
     private static final int WRAPPER_WORDS = 6;
+    /** The position of the initial delay among them. It and the timeout after it may be left out. */
+    private static final int DELAY_INDEX = WRAPPER_WORDS - 2;
 
     /** How long the wrapper of a readiness probe waits for an agent that says that the pod is unready; see probe.c. */
     private static final int UNREADY_WAIT_SECONDS = 30;
@@ -42,27 +46,40 @@ public final class GatedProbes {
     private GatedProbes() {}
 
     static void applyTo(Container main, boolean readyStandbys) {
-        Optional<Probe> startup = Optional.ofNullable(main.getStartupProbe());
-        Optional<Probe> liveness = Optional.ofNullable(main.getLivenessProbe());
-        Optional<Probe> readiness = Optional.ofNullable(main.getReadinessProbe());
         if (readyStandbys) {
-            int startupLimit = startup.map(GatedProbes::limit).orElse(0);
-            main.setStartupProbe(null);
-            liveness.ifPresent(probe -> main
-                    .setLivenessProbe(wrapped("liveness", probe, main, Math.max(startupLimit, delay(probe)))));
-            main.setReadinessProbe(readinessOfStandby(main, readiness, startup));
+            wrapForReadyStandby(main);
         } else {
-            // The kubelet counts initial delays from the start of the container, which may be long before that of the program.
-            int delay = Math.max(startup.map(GatedProbes::delay).orElse(0),
-                    readiness.map(GatedProbes::delay).orElse(0));
-            Probe given = startup.orElseGet(
-                    () -> new ProbeBuilder().withPeriodSeconds(1).withFailureThreshold(Integer.MAX_VALUE).build());
-            main.setStartupProbe(new ProbeBuilder(wrapped("startup", given, main, delay)).withInitialDelaySeconds(null)
-                    .withTimeoutSeconds(STANDBY_SECONDS).build());
-            liveness.filter(probe -> delay(probe) > delay)
-                    .ifPresent(probe -> main.setLivenessProbe(wrapped("liveness", probe, main, delay(probe))));
+            holdBackWithStartupProbe(main);
         }
         wrapHooks(main);
+    }
+
+    private static void wrapForReadyStandby(Container main) {
+        Probe startup = main.getStartupProbe();
+        Probe liveness = main.getLivenessProbe();
+        main.setStartupProbe(null);
+        if (liveness != null) {
+            int startupLimit = startup == null ? 0 : limit(startup);
+            main.setLivenessProbe(wrap("liveness", liveness, main, Math.max(startupLimit, delay(liveness))));
+        }
+        main.setReadinessProbe(createStandbyReadiness(main, main.getReadinessProbe(), startup));
+    }
+
+    private static void holdBackWithStartupProbe(Container main) {
+        Probe startup = main.getStartupProbe();
+        Probe liveness = main.getLivenessProbe();
+        // The kubelet counts initial delays from the start of the container, which may be long before that of the program.
+        int delay = Math.max(delay(startup), delay(main.getReadinessProbe()));
+        if (startup == null) {
+            startup = new ProbeBuilder().withPeriodSeconds(1).withFailureThreshold(Integer.MAX_VALUE).build();
+        }
+        main.setStartupProbe(new ProbeBuilder(wrap("startup", startup, main, delay))
+                .withInitialDelaySeconds(null)
+                .withTimeoutSeconds(STANDBY_SECONDS)
+                .build());
+        if (liveness != null && delay(liveness) > delay) {
+            main.setLivenessProbe(wrap("liveness", liveness, main, delay(liveness)));
+        }
     }
 
     /**
@@ -75,11 +92,15 @@ public final class GatedProbes {
             applyTo(sidecar, false);
             return;
         }
-        Optional.ofNullable(sidecar.getLivenessProbe())
-                .ifPresent(probe -> sidecar.setLivenessProbe(wrapped("liveness", probe, sidecar, delay(probe))));
+        Probe liveness = sidecar.getLivenessProbe();
+        if (liveness != null) {
+            sidecar.setLivenessProbe(wrap("liveness", liveness, sidecar, delay(liveness)));
+        }
         // A request fails by itself while the program does not run, but a command must not run without the lease.
-        Optional.ofNullable(sidecar.getReadinessProbe()).filter(probe -> probe.getExec() != null)
-                .ifPresent(probe -> sidecar.setReadinessProbe(wrapped("startup", probe, sidecar, 0)));
+        Probe readiness = sidecar.getReadinessProbe();
+        if (readiness != null && readiness.getExec() != null) {
+            sidecar.setReadinessProbe(wrap("startup", readiness, sidecar, 0));
+        }
         wrapHooks(sidecar);
     }
 
@@ -89,20 +110,30 @@ public final class GatedProbes {
      * @return how long the kubelet may take to do so
      */
     public static Duration allowHandOver(Container main) {
-        Probe given = main.getLivenessProbe();
-        Probe probe = given == null
-                ? new ProbeBuilder(wrapped("liveness", ownProbe(), main, 0)).withFailureThreshold(2)
-                        .withTimeoutSeconds(STANDBY_SECONDS).build()
-                : isWrapped(given) ? given : wrapped("liveness", given, main, 0);
+        Probe probe = main.getLivenessProbe();
+        if (probe == null) {
+            probe = new ProbeBuilder(wrap("liveness", ownProbe(), main, 0))
+                    .withFailureThreshold(2)
+                    .withTimeoutSeconds(STANDBY_SECONDS)
+                    .build();
+        } else if (!isWrapped(probe)) {
+            probe = wrap("liveness", probe, main, 0);
+        }
         main.setLivenessProbe(probe);
         return Duration.ofSeconds(limit(probe) + 2L * period(probe));
     }
 
     /** How long the probes of a container that is not gated yet allow its program to become ready; empty if none says when it is. */
     public static Optional<Duration> startTimeout(Container main) {
-        return Stream.concat(Stream.ofNullable(main.getStartupProbe()).map(GatedProbes::limit),
-                Stream.ofNullable(main.getReadinessProbe()).map(GatedProbes::limit)).max(Integer::compare)
-                .map(Duration::ofSeconds);
+        List<Probe> probes = withoutNulls(main.getStartupProbe(), main.getReadinessProbe());
+        if (probes.isEmpty()) {
+            return Optional.empty();
+        }
+        int seconds = 0;
+        for (Probe probe : probes) {
+            seconds = Math.max(seconds, limit(probe));
+        }
+        return Optional.of(Duration.ofSeconds(seconds));
     }
 
     /**
@@ -111,60 +142,91 @@ public final class GatedProbes {
      * @param waiting whether the container has started long before its program, so that the kubelet's own delays are over
      */
     public static Duration initialDelay(Container container, boolean waiting) {
-        return Duration.ofSeconds(
-                Stream.concat(Stream.ofNullable(container.getStartupProbe()),
-                        Stream.ofNullable(container.getReadinessProbe()))
-                        .mapToInt(probe -> Math.max(waiting ? 0 : delay(probe), wrappedDelay(probe))).max().orElse(0));
+        int seconds = 0;
+        for (Probe probe : withoutNulls(container.getStartupProbe(), container.getReadinessProbe())) {
+            int kubeletDelay = waiting ? 0 : delay(probe);
+            seconds = Math.max(seconds, Math.max(kubeletDelay, wrappedDelay(probe)));
+        }
+        return Duration.ofSeconds(seconds);
     }
 
     /** The port of the pod to which the readiness probe of a container that is not gated yet connects. */
     static Optional<String> readinessPort(Container main) {
-        return Optional.ofNullable(main.getReadinessProbe()).map(probe -> request(probe, main))
-                .filter(words -> !words.isEmpty() && words.get(1).isEmpty()).map(words -> words.get(2));
+        Probe readiness = main.getReadinessProbe();
+        List<String> request = readiness == null ? List.of() : toRequestWords(readiness, main);
+        if (request.isEmpty()) {
+            return Optional.empty();
+        }
+        String host = request.get(1);
+        String port = request.get(2);
+        return host.isEmpty() ? Optional.of(port) : Optional.empty();
     }
 
     /** Fails, without ever restarting the agent, while the agent has a warning. That makes it an event where no guarded container has a probe yet. */
     static Probe ofAgent() {
+        String script = "[ -s %1$s ] || exit 0; read -r line <%1$s; echo \"$line\"; exit 1"
+                .formatted(PodLayout.AGENT_WARNING);
         return new ProbeBuilder()
-                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc",
-                        "[ -s %1$s ] || exit 0; read -r line <%1$s; echo \"$line\"; exit 1"
-                                .formatted(PodLayout.AGENT_WARNING))))
-                .withPeriodSeconds(AGENT_PROBE_SECONDS).withTimeoutSeconds(AGENT_PROBE_SECONDS)
-                .withFailureThreshold(Integer.MAX_VALUE).build();
+                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc", script)))
+                .withPeriodSeconds(AGENT_PROBE_SECONDS)
+                .withTimeoutSeconds(AGENT_PROBE_SECONDS)
+                .withFailureThreshold(Integer.MAX_VALUE)
+                .build();
     }
 
     /** Whether the agent makes a request for one of a gated container's probes or hooks. */
     static boolean needsAgent(Container container) {
-        Stream<ExecAction> probes = Stream
-                .of(Stream.ofNullable(container.getStartupProbe()), Stream.ofNullable(container.getLivenessProbe()),
-                        Stream.ofNullable(container.getReadinessProbe()))
-                .flatMap(probe -> probe).flatMap(probe -> Stream.ofNullable(probe.getExec()));
-        Stream<ExecAction> hooks = Stream.ofNullable(container.getLifecycle())
-                .flatMap(all -> Stream.concat(Stream.ofNullable(all.getPostStart()),
-                        Stream.ofNullable(all.getPreStop())))
-                .flatMap(hook -> Stream.ofNullable(hook.getExec()));
-        return Stream.concat(probes, hooks).map(ExecAction::getCommand)
-                .anyMatch(words -> words.indexOf(PodLayout.TOOLS.program().toString()) == 0
-                        && words.size() > WRAPPER_WORDS
-                        && !List.of("exec", "sleep").contains(words.get(WRAPPER_WORDS)));
+        List<Probe> probes = withoutNulls(container.getStartupProbe(), container.getLivenessProbe(),
+                container.getReadinessProbe());
+        if (probes.stream().anyMatch(probe -> isWrappedRequest(probe.getExec()))) {
+            return true;
+        }
+        Lifecycle hooks = container.getLifecycle();
+        return hooks != null && (hasWrappedRequest(hooks.getPostStart()) || hasWrappedRequest(hooks.getPreStop()));
+    }
+
+    private static boolean hasWrappedRequest(@Nullable LifecycleHandler hook) {
+        return hook != null && isWrappedRequest(hook.getExec());
+    }
+
+    private static boolean isWrappedRequest(@Nullable ExecAction exec) {
+        if (exec == null) {
+            return false;
+        }
+        List<String> words = exec.getCommand();
+        return words.indexOf(PodLayout.TOOLS.program().toString()) == 0
+                && words.size() > WRAPPER_WORDS
+                && !List.of("exec", "sleep").contains(words.get(WRAPPER_WORDS));
     }
 
     /** Every such container has one, through which the agent keeps a pod unready. A startup probe stands in for a missing one. */
-    private static Probe readinessOfStandby(Container main, Optional<Probe> readiness, Optional<Probe> startup) {
-        Probe given = readiness.or(() -> startup.map(probe -> new ProbeBuilder(probe).withFailureThreshold(null)
-                .withTerminationGracePeriodSeconds(null).withPeriodSeconds(OWN_PROBE_SECONDS).build()))
-                .orElseGet(GatedProbes::ownProbe);
-        Probe probe = wrapped(readiness.isEmpty() && startup.isPresent() ? "started" : "readiness", given, main,
-                Math.max(delay(given), startup.map(GatedProbes::delay).orElse(0)));
-        return new ProbeBuilder(probe).withInitialDelaySeconds(null)
-                .withTimeoutSeconds(probe.getTimeoutSeconds() + EXEC_SECONDS + UNREADY_WAIT_SECONDS).build();
+    private static Probe createStandbyReadiness(Container main, @Nullable Probe readiness, @Nullable Probe startup) {
+        String kind = "readiness";
+        Probe given;
+        if (readiness != null) {
+            given = readiness;
+        } else if (startup != null) {
+            kind = "started";
+            given = new ProbeBuilder(startup)
+                    .withFailureThreshold(null)
+                    .withTerminationGracePeriodSeconds(null)
+                    .withPeriodSeconds(OWN_PROBE_SECONDS)
+                    .build();
+        } else {
+            given = ownProbe();
+        }
+        Probe probe = wrap(kind, given, main, Math.max(delay(given), delay(startup)));
+        return new ProbeBuilder(probe)
+                .withInitialDelaySeconds(null)
+                .withTimeoutSeconds(probe.getTimeoutSeconds() + EXEC_SECONDS + UNREADY_WAIT_SECONDS)
+                .build();
     }
 
     private static void wrapHooks(Container container) {
         Lifecycle hooks = container.getLifecycle();
         if (hooks != null) {
-            hooks.setPostStart(wrapped("post-start", hooks.getPostStart(), container));
-            hooks.setPreStop(wrapped("pre-stop", hooks.getPreStop(), container));
+            hooks.setPostStart(wrap("post-start", hooks.getPostStart(), container));
+            hooks.setPreStop(wrap("pre-stop", hooks.getPreStop(), container));
         }
     }
 
@@ -177,75 +239,113 @@ public final class GatedProbes {
                 && probe.getExec().getCommand().indexOf(PodLayout.TOOLS.program().toString()) == 0;
     }
 
-    private static Probe wrapped(String kind, Probe probe, Container main, int delay) {
+    private static Probe wrap(String kind, Probe probe, Container main, int delay) {
         int timeout = requireNonNullElse(probe.getTimeoutSeconds(), 1);
         boolean isCommand = probe.getExec() != null;
         // The kubelet expands $(VARIABLE) in a probe's command, but not in the fields of a network probe.
         List<String> action = isCommand
-                ? command(probe.getExec())
-                : request(probe, main).stream().map(word -> word.replaceAll("\\$(?=[$(])", "\\$\\$")).toList();
-        return new ProbeBuilder(probe).withHttpGet(null).withTcpSocket(null).withGrpc(null)
-                .withExec(wrapper(kind, delay, timeout, action))
-                .withTimeoutSeconds(isCommand ? timeout : timeout + EXEC_SECONDS).build();
+                ? toCommandWords(probe.getExec())
+                : escapeVariables(toRequestWords(probe, main));
+        return new ProbeBuilder(probe)
+                .withHttpGet(null)
+                .withTcpSocket(null)
+                .withGrpc(null)
+                .withExec(createWrapper(kind, delay, timeout, action))
+                .withTimeoutSeconds(isCommand ? timeout : timeout + EXEC_SECONDS)
+                .build();
+    }
+
+    private static List<String> escapeVariables(List<String> words) {
+        return words.stream().map(word -> word.replaceAll("\\$(?=[$(])", "\\$\\$")).toList();
     }
 
     /** The kubelet rejects a hook with {@code tcpSocket} when it is due, so that is left as it is. */
-    private static @Nullable LifecycleHandler wrapped(String kind, @Nullable LifecycleHandler hook, Container main) {
+    private static @Nullable LifecycleHandler wrap(String kind, @Nullable LifecycleHandler hook, Container main) {
         if (hook == null || hook.getTcpSocket() != null) {
             return hook;
         }
-        List<String> action = hook.getExec() != null
-                ? command(hook.getExec())
-                : hook.getSleep() != null
-                        ? List.of("sleep", String.valueOf(requireNonNullElse(hook.getSleep().getSeconds(), 0L)))
-                        : request(new ProbeBuilder().withHttpGet(hook.getHttpGet()).build(), main);
-        return new LifecycleHandlerBuilder().withExec(wrapper(kind, 0, 0, action)).build();
+        List<String> action;
+        if (hook.getExec() != null) {
+            action = toCommandWords(hook.getExec());
+        } else if (hook.getSleep() != null) {
+            long seconds = requireNonNullElse(hook.getSleep().getSeconds(), 0L);
+            action = List.of("sleep", String.valueOf(seconds));
+        } else {
+            action = toRequestWords(new ProbeBuilder().withHttpGet(hook.getHttpGet()).build(), main);
+        }
+        return new LifecycleHandlerBuilder().withExec(createWrapper(kind, 0, 0, action)).build();
     }
 
-    private static ExecAction wrapper(String kind, int delay, int timeout, List<String> action) {
-        List<String> command = Stream.concat(Stream.of(PodLayout.TOOLS.program().toString(), "probe",
-                PodLayout.FILES.statusFile().toString(), kind, Integer.toString(delay), Integer.toString(timeout)),
-                action.stream()).toList();
-        return new ExecAction(delay == 0 && action.isEmpty() ? command.subList(0, WRAPPER_WORDS - 2) : command);
+    private static ExecAction createWrapper(String kind, int delay, int timeout, List<String> action) {
+        List<String> command = new ArrayList<>(
+                List.of(PodLayout.TOOLS.program().toString(), "probe", PodLayout.FILES.statusFile().toString(), kind));
+        if (delay != 0 || !action.isEmpty()) {
+            command.add(Integer.toString(delay));
+            command.add(Integer.toString(timeout));
+            command.addAll(action);
+        }
+        return new ExecAction(Collections.unmodifiableList(command));
     }
 
-    private static List<String> command(ExecAction exec) {
-        return Stream.concat(Stream.of("exec"), exec.getCommand().stream()).toList();
+    private static List<String> toCommandWords(ExecAction exec) {
+        List<String> words = new ArrayList<>(exec.getCommand());
+        words.addFirst("exec");
+        return words;
     }
 
-    private static List<String> request(Probe probe, Container main) {
+    /** The protocol, the host, the port, and what else the protocol needs; empty if the probe makes no request. */
+    private static List<String> toRequestWords(Probe probe, Container main) {
         if (probe.getGrpc() != null) {
             return List.of("grpc", "", String.valueOf(probe.getGrpc().getPort()), text(probe.getGrpc().getService()));
         }
         if (probe.getTcpSocket() != null) {
-            return List.of("tcp", text(probe.getTcpSocket().getHost()), port(probe.getTcpSocket().getPort(), main));
+            return List.of("tcp", text(probe.getTcpSocket().getHost()),
+                    resolvePort(probe.getTcpSocket().getPort(), main));
         }
         HTTPGetAction get = probe.getHttpGet();
         if (get == null) {
             return List.of();
         }
-        return Stream.concat(
-                Stream.of("HTTPS".equals(get.getScheme()) ? "https" : "http", text(get.getHost()),
-                        port(get.getPort(), main), text(get.getPath())),
-                get.getHttpHeaders().stream().map(header -> header.getName() + ": " + text(header.getValue())))
-                .toList();
+        String scheme = "HTTPS".equals(get.getScheme()) ? "https" : "http";
+        List<String> words = new ArrayList<>(
+                List.of(scheme, text(get.getHost()), resolvePort(get.getPort(), main), text(get.getPath())));
+        for (HTTPHeader header : get.getHttpHeaders()) {
+            words.add(header.getName() + ": " + text(header.getValue()));
+        }
+        return words;
     }
 
-    private static String port(@Nullable IntOrString port, Container main) {
+    private static String resolvePort(@Nullable IntOrString port, Container main) {
         String written = port == null ? "" : String.valueOf(port.getValue());
-        return main.getPorts().stream().filter(declared -> written.equals(declared.getName())).findFirst()
-                .map(ContainerPort::getContainerPort).map(String::valueOf).orElse(written);
+        for (ContainerPort declared : main.getPorts()) {
+            if (written.equals(declared.getName())) {
+                Integer number = declared.getContainerPort();
+                return number == null ? written : number.toString();
+            }
+        }
+        return written;
     }
 
-    private static int delay(Probe probe) {
-        return requireNonNullElse(probe.getInitialDelaySeconds(), 0);
+    private static List<Probe> withoutNulls(@Nullable Probe... probes) {
+        List<Probe> present = new ArrayList<>();
+        for (Probe probe : probes) {
+            if (probe != null) {
+                present.add(probe);
+            }
+        }
+        return present;
+    }
+
+    private static int delay(@Nullable Probe probe) {
+        return probe == null ? 0 : requireNonNullElse(probe.getInitialDelaySeconds(), 0);
     }
 
     private static int wrappedDelay(Probe probe) {
-        return isWrapped(probe)
-                ? probe.getExec().getCommand().stream().skip(WRAPPER_WORDS - 2).limit(1)
-                        .filter(word -> word.matches("[0-9]{1,9}")).mapToInt(Integer::parseInt).sum()
-                : 0;
+        if (!isWrapped(probe) || probe.getExec().getCommand().size() <= DELAY_INDEX) {
+            return 0;
+        }
+        String word = probe.getExec().getCommand().get(DELAY_INDEX);
+        return word.matches("[0-9]{1,9}") ? Integer.parseInt(word) : 0;
     }
 
     private static int period(Probe probe) {

@@ -8,6 +8,7 @@ import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.guard.internal.pod.GuardedContainer.Role;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.guard.SharedStore;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
@@ -15,6 +16,8 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -25,15 +28,19 @@ import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.api.model.VolumeProjection;
+import io.fabric8.kubernetes.api.model.VolumeProjectionBuilder;
+import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Turns a pod template into a guarded one, for declared workloads and injected objects alike. */
@@ -69,7 +76,7 @@ public final class GuardTemplate {
         this.main = main;
         this.settings = settings;
         ResourceRequirements byDefault = AgentResources.byDefault(pod, settings.store().isPresent());
-        this.resources = amounts.map(given -> AgentResources.with(byDefault, given)).orElse(byDefault);
+        this.resources = amounts.isPresent() ? AgentResources.with(byDefault, amounts.get()) : byDefault;
     }
 
     /**
@@ -86,19 +93,31 @@ public final class GuardTemplate {
         UnsupportedFields unsupported = new UnsupportedFields(pod);
         new GuardTemplate(pod, main, settings, resources).guard(shape, allPassive);
         if (shape.standbys() > 0 && !peers.isEmpty()) {
-            pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
-                    .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100).withNewPodAffinityTerm()
-                    .withTopologyKey("kubernetes.io/hostname").withNewLabelSelector().withMatchLabels(peers)
-                    .endLabelSelector().endPodAffinityTerm().endPreferredDuringSchedulingIgnoredDuringExecution()
-                    .endPodAntiAffinity().build());
+            preferOtherNodes(pod, peers);
         }
+        List<String> warnings = new ArrayList<>();
         PodContainers containers = PodContainers.of(template.getMetadata(), pod);
-        Stream<String> unguarded = containers.unguarded().stream().map(name -> "container " + name
-                + " is not guarded, because its entry point is unknown, and may run twice; give it a command"
-                + (containers.unguardedWriters().contains(name)
-                        ? ". As it can write a volume, the pod of a lost node is left to Kubernetes"
-                        : ""));
-        return Stream.concat(unguarded, unsupported.warnings(pod).stream()).toList();
+        for (String name : containers.unguarded()) {
+            String warning = "container " + name
+                    + " is not guarded, because its entry point is unknown, and may run twice; give it a command";
+            if (containers.unguardedWriters().contains(name)) {
+                warning += ". As it can write a volume, the pod of a lost node is left to Kubernetes";
+            }
+            warnings.add(warning);
+        }
+        return concat(warnings, unsupported.warnings(pod));
+    }
+
+    private static void preferOtherNodes(PodSpec pod, Map<String, String> peers) {
+        PodAffinityTerm sameNode = new PodAffinityTermBuilder()
+                .withTopologyKey("kubernetes.io/hostname")
+                .withNewLabelSelector().withMatchLabels(peers).endLabelSelector()
+                .build();
+        pod.setAffinity(new AffinityBuilder(pod.getAffinity())
+                .editOrNewPodAntiAffinity()
+                .addToPreferredDuringSchedulingIgnoredDuringExecution(new WeightedPodAffinityTerm(sameNode, 100))
+                .endPodAntiAffinity()
+                .build());
     }
 
     /** Lets the agent of a guarded pod have the kubelet stop the main container, so that the pod can hand over and stay. */
@@ -108,31 +127,41 @@ public final class GuardTemplate {
 
     /** Sets a variable of a guarded pod's agent. */
     public static void setVariable(PodSpec pod, Variable variable, String value) {
-        pod.getInitContainers().stream().filter(container -> AGENT.equals(container.getName()))
-                .forEach(agent -> agent.setEnv(concat(
-                        agent.getEnv().stream().filter(env -> !variable.name().equals(env.getName())).toList(),
-                        List.of(value(variable, value)))));
+        for (Container container : pod.getInitContainers()) {
+            if (AGENT.equals(container.getName())) {
+                List<EnvVar> others = without(container.getEnv(), env -> variable.name().equals(env.getName()));
+                container.setEnv(concat(others, List.of(value(variable, value))));
+            }
+        }
     }
 
     /** For a guarded pod whose own account may request the agent's tokens, and whose agent has no token Secret. */
     public static void removeTokenSecret(PodSpec pod) {
-        pod.setVolumes(pod.getVolumes().stream().filter(volume -> !CREDENTIALS.equals(volume.getName())).toList());
-        pod.getInitContainers().forEach(container -> container.setVolumeMounts(
-                container.getVolumeMounts().stream().filter(mount -> !CREDENTIALS.equals(mount.getName())).toList()));
+        pod.setVolumes(without(pod.getVolumes(), volume -> CREDENTIALS.equals(volume.getName())));
+        for (Container container : pod.getInitContainers()) {
+            container.setVolumeMounts(
+                    without(container.getVolumeMounts(), mount -> CREDENTIALS.equals(mount.getName())));
+        }
     }
 
     /** Adds the guard's volumes to those that the present annotations declare safe to evict. */
     public static Map<String, String> autoscalerAnnotations(Map<String, String> present) {
-        return Map.of(SAFE_TO_EVICT, Stream
-                .concat(Stream.of(present.getOrDefault(SAFE_TO_EVICT, "").split(",", -1)),
-                        MEMORY_VOLUMES.stream())
-                .map(String::strip).filter(name -> !name.isEmpty()).distinct().collect(Collectors.joining(",")));
+        Set<String> volumes = new LinkedHashSet<>();
+        for (String name : present.getOrDefault(SAFE_TO_EVICT, "").split(",", -1)) {
+            if (!name.isBlank()) {
+                volumes.add(name.strip());
+            }
+        }
+        volumes.addAll(MEMORY_VOLUMES);
+        return Map.of(SAFE_TO_EVICT, String.join(",", volumes));
     }
 
     /** A variable from the downward API. */
     public static EnvVar field(String name, String path) {
-        return new EnvVarBuilder().withName(name).withNewValueFrom().withNewFieldRef().withFieldPath(path).endFieldRef()
-                .endValueFrom().build();
+        return new EnvVarBuilder()
+                .withName(name)
+                .withNewValueFrom().withNewFieldRef().withFieldPath(path).endFieldRef().endValueFrom()
+                .build();
     }
 
     /** Returns the passive containers, with those that the template lists already. */
@@ -152,44 +181,73 @@ public final class GuardTemplate {
     }
 
     private void guard(GuardShape shape, Set<String> passive) {
-        ContainerBuilder agent = agent(shape); // reads the main container's probes before they are wrapped
-        List<Container> init = new ArrayList<>(pod.getInitContainers());
-        List<Container> others = PodContainers.all(pod).filter(container -> !main.getName().equals(container.getName())
-                && !passive.contains(container.getName()) && !container.getCommand().isEmpty()).toList();
-        List<GuardedContainer> gates = others.stream().map(container -> new GuardedContainer(
-                !init.contains(container)
-                        ? Role.CONTAINER
-                        : PodContainers.isSidecar(container) ? Role.SIDECAR : Role.INIT,
-                container.getName())).toList();
+        ContainerBuilder agent = createAgent(shape); // reads the main container's probes before they are wrapped
+        List<Container> others = PodContainers.all(pod).filter(container -> needsGate(container, passive)).toList();
+        List<GuardedContainer> gates = new ArrayList<>();
+        for (Container container : others) {
+            gates.add(new GuardedContainer(roleOf(container), container.getName()));
+        }
         if (!gates.isEmpty()) {
-            agent.addToEnv(value(Variable.GUARD_GATES,
-                    gates.stream().map(GuardedContainer::directory).collect(Collectors.joining(" "))));
+            List<String> directories = gates.stream().map(GuardedContainer::directory).toList();
+            agent.addToEnv(value(Variable.GUARD_GATES, String.join(" ", directories)));
         }
-        // The agent starts before every guarded container and stops after it. Otherwise it comes after the sidecars, as one may be a mesh's proxy.
-        int firstGuarded = others.isEmpty() ? -1 : init.indexOf(others.getFirst());
-        if (firstGuarded >= 0) {
-            agent.withLivenessProbe(GatedProbes.ofAgent());
-        }
-        init.add(firstGuarded >= 0
-                ? firstGuarded
-                : init.stream().map(PodContainers::isSidecar).toList().lastIndexOf(true) + 1, agent.build());
-        init.addFirst(container(INSTALLER, "install").withVolumeMounts(mount(TOOLS, PodLayout.TOOLS.folder(), false))
-                .withTerminationMessagePolicy("FallbackToLogsOnError").build());
-        pod.setInitContainers(init);
-        pod.setVolumes(concat(pod.getVolumes(), volumes()));
+        addInstallerAndAgent(agent, others);
+        pod.setVolumes(concat(pod.getVolumes(), createVolumes()));
 
-        gate(main, GuardedContainer.MAIN);
+        addGate(main, GuardedContainer.MAIN);
         if (settings.readyStandbys() || shape.keepsOldPod()) {
             allowHandOver(pod, main);
         }
         for (int i = 0; i < others.size(); i++) {
-            gate(others.get(i), gates.get(i));
+            addGate(others.get(i), gates.get(i));
         }
-        Stream.concat(Stream.of(main), others.stream()).filter(GatedProbes::needsAgent).forEach(container -> container
-                .setEnv(concat(container.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP")))));
+        for (Container container : concat(List.of(main), others)) {
+            if (GatedProbes.needsAgent(container)) {
+                container.setEnv(concat(container.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP"))));
+            }
+        }
     }
 
-    private void gate(Container container, GuardedContainer gate) {
+    /** Whether a container other than the main one is to be guarded. */
+    private boolean needsGate(Container container, Set<String> passive) {
+        String name = container.getName();
+        return !main.getName().equals(name) && !passive.contains(name) && !container.getCommand().isEmpty();
+    }
+
+    private Role roleOf(Container other) {
+        if (!pod.getInitContainers().contains(other)) {
+            return Role.CONTAINER;
+        }
+        return PodContainers.isSidecar(other) ? Role.SIDECAR : Role.INIT;
+    }
+
+    /** The agent starts before every guarded container and stops after it. Otherwise it comes after the sidecars, as one may be a mesh's proxy. */
+    private void addInstallerAndAgent(ContainerBuilder agent, List<Container> otherGuarded) {
+        List<Container> init = new ArrayList<>(pod.getInitContainers());
+        int firstGuarded = otherGuarded.isEmpty() ? -1 : init.indexOf(otherGuarded.getFirst());
+        if (firstGuarded >= 0) {
+            agent.withLivenessProbe(GatedProbes.ofAgent());
+            init.add(firstGuarded, agent.build());
+        } else {
+            init.add(indexAfterSidecars(init), agent.build());
+        }
+        Container installer = createContainer(INSTALLER, "install")
+                .withVolumeMounts(mount(TOOLS, PodLayout.TOOLS.folder(), false))
+                .withTerminationMessagePolicy("FallbackToLogsOnError")
+                .build();
+        init.addFirst(installer);
+        pod.setInitContainers(init);
+    }
+
+    private static int indexAfterSidecars(List<Container> init) {
+        int index = init.size();
+        while (index > 0 && !PodContainers.isSidecar(init.get(index - 1))) {
+            index--;
+        }
+        return index;
+    }
+
+    private void addGate(Container container, GuardedContainer gate) {
         Duration grace = Duration.ofSeconds(
                 Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)));
         List<String> times = PodLayout.FILES.arguments(settings.leaseDuration(), grace).subList(2, 4);
@@ -205,8 +263,9 @@ public final class GuardTemplate {
         }
         command.add("--");
         container.setCommand(concat(command, container.getCommand()));
-        container.setVolumeMounts(concat(container.getVolumeMounts(), List
-                .of(mount(TOOLS, PodLayout.TOOLS.folder(), true), mount(GRANT, PodLayout.GRANT_VOLUME, true), status)));
+        VolumeMount tools = mount(TOOLS, PodLayout.TOOLS.folder(), true);
+        VolumeMount grant = mount(GRANT, PodLayout.GRANT_VOLUME, true);
+        container.setVolumeMounts(concat(container.getVolumeMounts(), List.of(tools, grant, status)));
         switch (gate.role()) {
             case MAIN -> GatedProbes.applyTo(container, settings.readyStandbys());
             case CONTAINER -> GatedProbes.applyTo(container, false);
@@ -216,22 +275,27 @@ public final class GuardTemplate {
         }
     }
 
-    private ContainerBuilder agent(GuardShape shape) {
-        ContainerBuilder agent = container(AGENT, "agent").withRestartPolicy("Always")
+    private ContainerBuilder createAgent(GuardShape shape) {
+        ContainerBuilder agent = createContainer(AGENT, "agent")
+                .withRestartPolicy("Always")
                 .withVolumeMounts(mount(GRANT, PodLayout.GRANT_VOLUME, false),
-                        mount(STATUS, PodLayout.STATUS_VOLUME, true), mount(CREDENTIALS, PodLayout.CREDENTIALS, false),
+                        mount(STATUS, PodLayout.STATUS_VOLUME, true),
+                        mount(CREDENTIALS, PodLayout.CREDENTIALS, false),
                         mount(POD_CREDENTIALS, PodLayout.POD_CREDENTIALS, false))
                 .withEnv(value(Variable.GUARD_LEASE, settings.name() + (settings.perOrdinal() ? "." : "")),
                         value(Variable.GUARD_LEASE_MILLIS, Long.toString(settings.leaseDuration().toMillis())),
                         value(Variable.GUARD_OUTAGE_MILLIS, Long.toString(settings.outageTolerance().toMillis())),
-                        field(Variable.POD_IP.name(), "status.podIP"), field(Variable.POD_NAME.name(), "metadata.name"),
+                        field(Variable.POD_IP.name(), "status.podIP"),
+                        field(Variable.POD_NAME.name(), "metadata.name"),
                         field(Variable.POD_NAMESPACE.name(), "metadata.namespace"),
                         field(Variable.POD_UID.name(), "metadata.uid"),
                         field(Variable.NODE_NAME.name(), "spec.nodeName"));
         if (settings.readyStandbys()) {
             agent.addToEnv(value(Variable.GUARD_LABELS_HOLDER, "true"));
-            GatedProbes.readinessPort(main)
-                    .ifPresent(port -> agent.addToEnv(value(Variable.GUARD_READINESS_PORT, port)));
+            Optional<String> port = GatedProbes.readinessPort(main);
+            if (port.isPresent()) {
+                agent.addToEnv(value(Variable.GUARD_READINESS_PORT, port.get()));
+            }
         } else if (shape.standbys() > 0) {
             agent.addToEnv(value(Variable.GUARD_STANDBYS, "true"));
         }
@@ -239,48 +303,71 @@ public final class GuardTemplate {
                 && GuardShape.readsConfigurationAtStart(pod, main)) {
             agent.addToEnv(value(Variable.GUARD_RESTARTS_STANDBY, "true"));
         }
-        GatedProbes.startTimeout(main).ifPresent(
-                timeout -> agent.addToEnv(value(Variable.GUARD_START_MILLIS, Long.toString(timeout.toMillis()))));
+        Optional<Duration> startTimeout = GatedProbes.startTimeout(main);
+        if (startTimeout.isPresent()) {
+            agent.addToEnv(value(Variable.GUARD_START_MILLIS, Long.toString(startTimeout.get().toMillis())));
+        }
         if (!settings.work().isEmpty()) {
             agent.addToEnv(value(Variable.GUARD_WORK, settings.work()));
         }
         // The controller's own credentials are never copied to a workload's namespace.
-        settings.store().ifPresent(store -> agent
-                .addToEnv(value(Variable.GUARD_STORE, store.url()), value(Variable.GUARD_TENANT, store.tenant()),
-                        value(Variable.GUARD_CLUSTER, store.cluster()))
-                .addNewEnvFrom().withNewSecretRef(PodLayout.STORE_SECRET, true).endEnvFrom()
-                .addToVolumeMounts(mount(STORE, PodLayout.STORE_FILES, true)));
+        if (settings.store().isPresent()) {
+            SharedStore store = settings.store().get();
+            agent.addToEnv(value(Variable.GUARD_STORE, store.url()));
+            agent.addToEnv(value(Variable.GUARD_TENANT, store.tenant()));
+            agent.addToEnv(value(Variable.GUARD_CLUSTER, store.cluster()));
+            agent.addNewEnvFrom().withNewSecretRef(PodLayout.STORE_SECRET, true).endEnvFrom();
+            agent.addToVolumeMounts(mount(STORE, PodLayout.STORE_FILES, true));
+        }
         return agent;
     }
 
-    private ContainerBuilder container(String name, String subcommand) {
-        return new ContainerBuilder().withName(name).withImage(settings.image()).withCommand(PROGRAM, subcommand)
-                .withResources(resources).withSecurityContext(securityContext(main));
+    private ContainerBuilder createContainer(String name, String subcommand) {
+        return new ContainerBuilder()
+                .withName(name)
+                .withImage(settings.image())
+                .withCommand(PROGRAM, subcommand)
+                .withResources(resources)
+                .withSecurityContext(securityContext(main));
     }
 
     /** Has a container's user and SELinux label, to share files with it, and a seccomp profile only if that has one of its own, so it passes whatever policy that passes. */
     static SecurityContext securityContext(Container like) {
         SecurityContext user = requireNonNullElse(like.getSecurityContext(), new SecurityContext());
-        return new SecurityContextBuilder().withRunAsNonRoot(user.getRunAsNonRoot())
-                .withRunAsUser(user.getRunAsUser()).withRunAsGroup(user.getRunAsGroup())
+        SeccompProfile seccomp = user.getSeccompProfile() == null ? null : new SeccompProfile(null, "RuntimeDefault");
+        return new SecurityContextBuilder()
+                .withRunAsNonRoot(user.getRunAsNonRoot())
+                .withRunAsUser(user.getRunAsUser())
+                .withRunAsGroup(user.getRunAsGroup())
                 .withSeLinuxOptions(user.getSeLinuxOptions())
-                .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities()
-                .withDrop("ALL").endCapabilities()
-                .withSeccompProfile(
-                        user.getSeccompProfile() == null ? null : new SeccompProfile(null, "RuntimeDefault"))
+                .withAllowPrivilegeEscalation(false)
+                .withReadOnlyRootFilesystem(true)
+                .withNewCapabilities().withDrop("ALL").endCapabilities()
+                .withSeccompProfile(seccomp)
                 .build();
     }
 
-    private List<Volume> volumes() {
+    private List<Volume> createVolumes() {
         List<Volume> volumes = new ArrayList<>();
-        MEMORY_VOLUMES.forEach(name -> volumes
-                .add(new VolumeBuilder().withName(name).withNewEmptyDir().withMedium("Memory").endEmptyDir().build()));
+        for (String name : MEMORY_VOLUMES) {
+            volumes.add(
+                    new VolumeBuilder().withName(name).withNewEmptyDir().withMedium("Memory").endEmptyDir().build());
+        }
         // Some clusters issue no token Secrets.
         volumes.add(optionalSecret(CREDENTIALS, settings.name()));
-        volumes.add(new VolumeBuilder().withName(POD_CREDENTIALS).withNewProjected().addNewSource()
-                .withNewServiceAccountToken().withPath("token").withExpirationSeconds(POD_TOKEN_SECONDS)
-                .endServiceAccountToken().endSource().addNewSource().withNewConfigMap().withName("kube-root-ca.crt")
-                .endConfigMap().endSource().endProjected().build());
+        VolumeProjection token = new VolumeProjectionBuilder()
+                .withNewServiceAccountToken()
+                .withPath("token")
+                .withExpirationSeconds(POD_TOKEN_SECONDS)
+                .endServiceAccountToken()
+                .build();
+        VolumeProjection rootCa = new VolumeProjectionBuilder()
+                .withNewConfigMap().withName("kube-root-ca.crt").endConfigMap()
+                .build();
+        volumes.add(new VolumeBuilder()
+                .withName(POD_CREDENTIALS)
+                .withNewProjected().withSources(token, rootCa).endProjected()
+                .build());
         if (settings.store().isPresent()) {
             volumes.add(optionalSecret(STORE, PodLayout.STORE_SECRET));
         }
@@ -299,6 +386,10 @@ public final class GuardTemplate {
 
     private static EnvVar value(Variable variable, String value) {
         return new EnvVar(variable.name(), value, null);
+    }
+
+    private static <T> List<T> without(List<T> items, Predicate<T> unwanted) {
+        return items.stream().filter(unwanted.negate()).toList();
     }
 
     private static <T> List<T> concat(List<T> first, List<T> second) {

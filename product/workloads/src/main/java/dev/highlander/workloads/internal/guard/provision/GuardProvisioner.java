@@ -34,10 +34,12 @@ import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the Leases of guarded workloads and their agents' rights. A WorkloadRecord owns the rights, so they go with it. A Lease stays until
@@ -81,8 +83,10 @@ public final class GuardProvisioner {
     /** Provides all that a guard needs before its objects are written. Returns the plan, or one that waits or refuses in its place. */
     public Plan provision(Snapshot snapshot, Plan plan) {
         // Also for a refused workload, whose pods go on being replaced.
-        records.cachedGuardOwner(snapshot.key())
-                .ifPresent(owner -> grants.allowLabels(snapshot, ownedBy(snapshot, owner), false));
+        Optional<WorkloadRecord> owner = records.cachedGuardOwner(snapshot.key());
+        if (owner.isPresent()) {
+            grants.allowLabels(snapshot, ownedBy(snapshot, owner.get()), false);
+        }
         if (plan.is(Phase.Refused)) {
             return plan;
         }
@@ -99,7 +103,7 @@ public final class GuardProvisioner {
             return plan;
         }
         try {
-            Plan next = provision(snapshot).orElse(plan);
+            Plan next = createOrRemoveRights(snapshot).orElse(plan);
             failedRepairs.remove(snapshot.key());
             return next;
         } catch (KubernetesClientException e) {
@@ -113,83 +117,127 @@ public final class GuardProvisioner {
 
     /** The warning about a repair that has failed. */
     public Optional<String> warning(WorkloadKey key) {
-        return Optional.ofNullable(failedRepairs.get(key)).map(failed -> "if its agent's account, Role or Secret is"
-                + " missing, it cannot be created again: " + failed.error);
+        FailedRepair failed = failedRepairs.get(key);
+        if (failed == null) {
+            return Optional.empty();
+        }
+        return Optional
+                .of("if its agent's account, Role or Secret is missing, it cannot be created again: " + failed.error);
     }
 
     private boolean hasHadHolder(Snapshot snapshot) {
-        String namespace = snapshot.key().namespace();
-        return records.cachedGuardOwner(snapshot.key()).isPresent()
-                && snapshot.rendering().flatMap(Rendering::guard).stream()
-                        .flatMap(settings -> GuardRights.leases(settings, ordinals(snapshot)).stream())
-                        .flatMap(name -> leader.reader().lease(namespace, name).stream())
-                        .anyMatch(lease -> !lease.get(Field.HOLDER).isEmpty()
-                                || !lease.get(Field.PREVIOUS_HOLDER).isEmpty());
+        GuardSettings settings = findSettings(snapshot);
+        if (records.cachedGuardOwner(snapshot.key()).isEmpty() || settings == null) {
+            return false;
+        }
+        for (String name : GuardRights.leases(settings, countOrdinals(snapshot))) {
+            LeaseRecord lease = leader.reader().lease(snapshot.key().namespace(), name).orElse(null);
+            if (lease != null && (!lease.get(Field.HOLDER).isEmpty() || !lease.get(Field.PREVIOUS_HOLDER).isEmpty())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Creates what a workload's guard needs, or removes it once no pod needs it. Returns the plan for a name clash, which leaves everything alone. */
-    private Optional<Plan> provision(Snapshot snapshot) {
+    private Optional<Plan> createOrRemoveRights(Snapshot snapshot) {
         WorkloadKey key = snapshot.key();
-        WorkloadRecord blank = records.guardOwner(key);
-        Optional<HasMetadata> owner = records.cachedGuardOwner(key).map(HasMetadata.class::cast);
-        GuardSettings settings = snapshot.rendering().flatMap(Rendering::guard).orElse(null);
+        WorkloadRecord cachedOwner = records.cachedGuardOwner(key).orElse(null);
+        GuardSettings settings = findSettings(snapshot);
         if (settings == null) {
-            if (owner.isPresent() && guardedPods(snapshot).isEmpty()
-                    && snapshot.main().filter(Removal::isOrphaned).isEmpty()) {
-                api.delete(owner.get());
-                written.remove(key);
-                guards.remove(key);
+            if (cachedOwner != null) {
+                removeIfUnused(snapshot, cachedOwner);
             }
             return Optional.empty();
         }
         Written last = written.get(key);
-        if (last != null && owner.isPresent()) {
-            tokens.reissueIfStale(snapshot, (WorkloadRecord) owner.get(), last.rights);
-        }
-        if (last != null && owner.isPresent() && grants.coversPods(snapshot, settings)
-                && last.rights.equals(rights(snapshot, settings, owner.get()))
-                && (!snapshot.tracked().guard().status().holder().isEmpty()
-                        || time.since(last.at).compareTo(REPAIR) < 0 || isHostJobWithoutWaitingRun(snapshot))) {
-            return Optional.empty();
+        if (last != null && cachedOwner != null) {
+            tokens.reissueIfStale(snapshot, cachedOwner, last.rights);
+            if (isUpToDate(snapshot, settings, cachedOwner, last)) {
+                return Optional.empty();
+            }
         }
         Optional<Plan> clash = findClash(snapshot);
         if (clash.isPresent()) {
             return clash;
         }
-        if (last == null && owner.filter(Removal::isRestoredByVelero).isPresent()) {
+        if (last == null && cachedOwner != null && Removal.isRestoredByVelero(cachedOwner)) {
             continueEpochs(snapshot);
         }
-        HasMetadata existing = owner.or(() -> leader.reader().get(ObjectName.of(blank))).orElseGet(() -> {
-            // The workload had no guard until now. Only then is a missing Lease known to have no holder.
-            updateLeases(snapshot, settings,
-                    lease -> lease.or(
-                            () -> Optional.of(LeaseRecord.fresh()).filter(_ -> guardedPods(snapshot).isEmpty()))
-                            .map(record -> withEpochFromClock(snapshot, record.with(Field.COMPLETED, ""))));
-            return api.create(tokens.withCurrentKeys(blank));
-        });
-        List<HasMetadata> rights = rights(snapshot, settings, existing);
+        HasMetadata owner = cachedOwner != null ? cachedOwner : readOrCreateOwner(snapshot, settings);
+        List<HasMetadata> rights = renderRights(snapshot, settings, owner);
         // First, as the Role of an earlier version allowed to label every pod.
-        grants.allowLabels(snapshot, ownedBy(snapshot, existing), true);
+        grants.allowLabels(snapshot, ownedBy(snapshot, owner), true);
         rights.forEach(object -> api.createIfAbsent(object, object instanceof Role));
-        grants.allowTokens(snapshot, settings, ownedBy(snapshot, existing));
+        grants.allowTokens(snapshot, settings, ownedBy(snapshot, owner));
         written.put(key, new Written(rights, time.nanos()));
         return Optional.empty();
     }
 
+    private void removeIfUnused(Snapshot snapshot, WorkloadRecord owner) {
+        boolean orphaned = snapshot.main().filter(Removal::isOrphaned).isPresent();
+        if (guardedPods(snapshot).isEmpty() && !orphaned) {
+            api.delete(owner);
+            written.remove(snapshot.key());
+            guards.remove(snapshot.key());
+        }
+    }
+
+    /** Whether the rights that were last written are the desired ones, and are not due for repair. */
+    private boolean isUpToDate(Snapshot snapshot, GuardSettings settings, WorkloadRecord owner, Written last) {
+        if (!grants.coversPods(snapshot, settings) || !last.rights.equals(renderRights(snapshot, settings, owner))) {
+            return false;
+        }
+        boolean hasHolder = !snapshot.tracked().guard().status().holder().isEmpty();
+        return hasHolder || time.since(last.at).compareTo(REPAIR) < 0 || isHostJobWithoutWaitingRun(snapshot);
+    }
+
+    private HasMetadata readOrCreateOwner(Snapshot snapshot, GuardSettings settings) {
+        WorkloadRecord blank = records.guardOwner(snapshot.key());
+        Optional<HasMetadata> stored = leader.reader().get(ObjectName.of(blank));
+        if (stored.isPresent()) {
+            return stored.get();
+        }
+        // The workload had no guard until now. Only then is a missing Lease known to have no holder.
+        updateLeases(snapshot, settings, lease -> initializeLease(snapshot, lease));
+        return api.create(tokens.withCurrentKeys(blank));
+    }
+
+    /** A missing Lease stays missing while a guarded pod exists. */
+    private static Optional<LeaseRecord> initializeLease(Snapshot snapshot, Optional<LeaseRecord> lease) {
+        if (lease.isEmpty() && !guardedPods(snapshot).isEmpty()) {
+            return Optional.empty();
+        }
+        LeaseRecord record = lease.orElseGet(LeaseRecord::fresh);
+        return Optional.of(withEpochFromClock(snapshot, record.with(Field.COMPLETED, "")));
+    }
+
     /** Raises the epochs of a restored workload's Leases above those that were granted after the backup. */
     public void continueEpochs(Snapshot snapshot) {
-        snapshot.rendering().flatMap(Rendering::guard).filter(_ -> findClash(snapshot).isEmpty())
-                .ifPresent(settings -> updateLeases(snapshot, settings,
-                        lease -> lease.map(record -> withEpochFromClock(snapshot, record))));
+        GuardSettings settings = findSettings(snapshot);
+        if (settings != null && findClash(snapshot).isEmpty()) {
+            updateLeases(snapshot, settings, lease -> lease.map(record -> withEpochFromClock(snapshot, record)));
+        }
+    }
+
+    /** Null if the workload has no guard. */
+    private static @Nullable GuardSettings findSettings(Snapshot snapshot) {
+        return snapshot.rendering().flatMap(Rendering::guard).orElse(null);
     }
 
     /** The rights and Leases are named after the workload, so they are those of whoever has its name. The cache shows no foreign objects. */
     private Optional<Plan> findClash(Snapshot snapshot) {
-        return snapshot.main().isPresent()
-                ? Optional.empty()
-                : snapshot.rendering().orElseThrow().names().stream()
-                        .flatMap(name -> leader.reader().get(name).stream())
-                        .flatMap(object -> Planner.obstacle(snapshot.scope(), object).stream()).findFirst();
+        if (snapshot.main().isPresent()) {
+            return Optional.empty();
+        }
+        for (ObjectName name : snapshot.rendering().orElseThrow().names()) {
+            Optional<HasMetadata> existing = leader.reader().get(name);
+            Optional<Plan> clash = existing.flatMap(object -> Planner.obstacle(snapshot.scope(), object));
+            if (clash.isPresent()) {
+                return clash;
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -197,8 +245,9 @@ public final class GuardProvisioner {
      * cluster, starts above every epoch of the old one. A Lease that one of the pods holds is left as it is.
      */
     private static LeaseRecord withEpochFromClock(Snapshot snapshot, LeaseRecord record) {
-        if (!record.isFree() && guardedPods(snapshot).stream()
-                .anyMatch(pod -> pod.getMetadata().getUid().equals(record.get(Field.POD_UID)))) {
+        String holderUid = record.get(Field.POD_UID);
+        if (!record.isFree()
+                && guardedPods(snapshot).stream().anyMatch(pod -> pod.getMetadata().getUid().equals(holderUid))) {
             return record;
         }
         String epoch = Long.toString(Math.max(record.epoch(), snapshot.now().getEpochSecond()));
@@ -207,7 +256,7 @@ public final class GuardProvisioner {
 
     private void updateLeases(Snapshot snapshot, GuardSettings settings, UnaryOperator<Optional<LeaseRecord>> update) {
         String namespace = snapshot.key().namespace();
-        for (String name : GuardRights.leases(settings, ordinals(snapshot))) {
+        for (String name : GuardRights.leases(settings, countOrdinals(snapshot))) {
             Optional<LeaseRecord> old = leader.reader().lease(namespace, name);
             Optional<LeaseRecord> next = update.apply(old);
             boolean holderLives = old.isEmpty() && leases.isVouching(namespace + "/" + name);
@@ -217,43 +266,63 @@ public final class GuardProvisioner {
         }
     }
 
-    private static List<HasMetadata> rights(Snapshot snapshot, GuardSettings settings, HasMetadata owner) {
+    private static List<HasMetadata> renderRights(Snapshot snapshot, GuardSettings settings, HasMetadata owner) {
         String name = snapshot.rendering().orElseThrow().names().getFirst().name();
-        return GuardRights.of(settings, ordinals(snapshot), false, ownedBy(snapshot, owner)).stream()
-                .map(right -> right instanceof Role role && settings.readyStandbys()
-                        ? new RoleBuilder(role).addToRules(GuardRights.ownerRule("deployments", name, "get")).build()
-                        : right)
-                .toList();
+        List<HasMetadata> rights = new ArrayList<>();
+        for (HasMetadata right : GuardRights.of(settings, countOrdinals(snapshot), false, ownedBy(snapshot, owner))) {
+            if (right instanceof Role role && settings.readyStandbys()) {
+                rights.add(new RoleBuilder(role).addToRules(GuardRights.ownerRule("deployments", name, "get")).build());
+            } else {
+                rights.add(right);
+            }
+        }
+        return List.copyOf(rights);
     }
 
     private static ObjectMeta ownedBy(Snapshot snapshot, HasMetadata owner) {
-        return new ObjectMetaBuilder().withNamespace(snapshot.key().namespace())
-                .withOwnerReferences(ObjectName.referenceTo(owner)).build();
+        return new ObjectMetaBuilder()
+                .withNamespace(snapshot.key().namespace())
+                .withOwnerReferences(ObjectName.referenceTo(owner))
+                .build();
     }
 
     /** Ordinals that are being scaled away renew until they have stopped. */
-    private static int ordinals(Snapshot snapshot) {
-        return snapshot.rendering().orElseThrow().spec() instanceof PersistentSpec set
-                ? Math.max(set.replicas(), highestOrdinal(guardedPods(snapshot)) + 1)
-                : 1;
+    private static int countOrdinals(Snapshot snapshot) {
+        if (snapshot.rendering().orElseThrow().spec() instanceof PersistentSpec set) {
+            return Math.max(set.replicas(), highestOrdinal(guardedPods(snapshot)) + 1);
+        }
+        return 1;
     }
 
     /** Such a job rarely has a holder, and a server may have hundreds. Its rights are repaired only when a run gets no lease. */
     private static boolean isHostJobWithoutWaitingRun(Snapshot snapshot) {
+        if (!(snapshot.rendering().orElseThrow().spec() instanceof CronJobSpec job) || !job.template().failsOver()) {
+            return false;
+        }
         Instant overdue = snapshot.now().minus(REPAIR);
-        return snapshot.rendering().orElseThrow().spec() instanceof CronJobSpec job && job.template().failsOver()
-                && guardedPods(snapshot).stream()
-                        .noneMatch(
-                                pod -> Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp()).isBefore(overdue));
+        for (Pod pod : guardedPods(snapshot)) {
+            Instant created = Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp());
+            if (created.isBefore(overdue)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static List<Pod> guardedPods(Snapshot snapshot) {
         return snapshot.observed().pods().stream()
-                .filter(pod -> GuardedPod.isGuarded(pod.getSpec()) && !new PodFacts(pod).ended()).toList();
+                .filter(pod -> GuardedPod.isGuarded(pod.getSpec()) && !new PodFacts(pod).ended())
+                .toList();
     }
 
     private static int highestOrdinal(List<Pod> pods) {
-        return pods.stream().map(pod -> pod.getMetadata().getName().replaceFirst(".*-", ""))
-                .filter(ordinal -> ordinal.matches("[0-9]{1,5}")).mapToInt(Integer::parseInt).max().orElse(-1);
+        int highest = -1;
+        for (Pod pod : pods) {
+            String suffix = pod.getMetadata().getName().replaceFirst(".*-", "");
+            if (suffix.matches("[0-9]{1,5}")) {
+                highest = Math.max(highest, Integer.parseInt(suffix));
+            }
+        }
+        return highest;
     }
 }

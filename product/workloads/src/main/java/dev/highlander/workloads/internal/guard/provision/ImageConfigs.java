@@ -23,16 +23,17 @@ import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +88,7 @@ public final class ImageConfigs {
         }
 
         boolean isUnauthorized() {
-            return error().filter(ImageConfig.UnauthorizedException.class::isInstance).isPresent();
+            return error().orElse(null) instanceof ImageConfig.UnauthorizedException;
         }
 
         Optional<String> failure() {
@@ -109,12 +110,13 @@ public final class ImageConfigs {
 
     /** A rendering with the entry points that are stored for it, if it needs any. */
     public static Rendering complete(RecordStore records, Rendering rendering) {
-        Rendering withMain = storedMain(records, rendering).map(main -> rendering.with(main.config)).orElse(rendering);
+        Optional<Main> main = readStoredMain(records, rendering);
+        Rendering withMain = main.isPresent() ? rendering.with(main.get().config) : rendering;
         if (withMain.guarding().images().isEmpty()) {
             return withMain;
         }
-        return stored(records, rendering, SIDECARS, Sidecars.class).map(sidecars -> withMain.with(sidecars.entrypoints))
-                .orElse(withMain);
+        Optional<Sidecars> sidecars = readStored(records, rendering, SIDECARS, Sidecars.class);
+        return sidecars.isPresent() ? withMain.with(sidecars.get().entrypoints) : withMain;
     }
 
     /** The plan, or one without actions while an entry point is not known. */
@@ -124,20 +126,27 @@ public final class ImageConfigs {
                 || (rendering.spec().template().suspend() && snapshot.main().isPresent())) {
             return plan;
         }
-        Optional<Plan> waiting = copyMainToSidecars(rendering)
-                .or(() -> rendering.commandless().flatMap(image -> awaitMain(snapshot, rendering, image)))
-                .or(() -> awaitSidecars(rendering, plan));
+        Optional<Plan> waiting = copyMainToSidecars(rendering);
+        if (waiting.isEmpty() && rendering.commandless().isPresent()) {
+            waiting = awaitMain(snapshot, rendering, rendering.commandless().get());
+        }
+        if (waiting.isEmpty()) {
+            waiting = awaitSidecars(rendering, plan);
+        }
         if (waiting.isPresent()) {
             return waiting.get().requeue(plan.requeueAfter());
         }
         lookups.remove(snapshot.key());
-        return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
+        if (plan.changesObjects() || dropUnused(rendering)) {
+            return plan;
+        }
+        return replacePruned(snapshot, rendering, plan);
     }
 
     /** An image may move from the main container to another while its registry is down. Empty unless it has written. */
     private Optional<Plan> copyMainToSidecars(Rendering rendering) {
-        Main main = stored(records, rendering, MAIN, Main.class).orElse(null);
-        Sidecars sidecars = stored(records, rendering, SIDECARS, Sidecars.class)
+        Main main = readStored(records, rendering, MAIN, Main.class).orElse(null);
+        Sidecars sidecars = readStored(records, rendering, SIDECARS, Sidecars.class)
                 .orElse(new Sidecars("", SidecarEntrypoints.NONE));
         if (main == null || !rendering.guarding().images().contains(main.image)
                 || sidecars.template.equals(templateOf(rendering))) {
@@ -151,7 +160,7 @@ public final class ImageConfigs {
         configs.put(main.image, main.config);
         // For no template, so that the registry is still asked.
         store(rendering, SIDECARS, new Sidecars("", new SidecarEntrypoints(configs, Map.of())));
-        return Optional.of(reading(main.image));
+        return Optional.of(waitForImage(main.image));
     }
 
     /** Pods may run a newer version while an image is not pinned, so its old digest must not serve a later template. Returns whether it has written. */
@@ -160,13 +169,16 @@ public final class ImageConfigs {
         if (record == null || rendering.guard().isEmpty()) {
             return false;
         }
-        Optional<String> unused = Stream.of(MAIN, SIDECARS).filter(record.getMetadata().getAnnotations()::containsKey)
-                .filter(name -> name.equals(MAIN)
-                        ? rendering.commandless().isEmpty()
-                        : rendering.guarding().commandless().isEmpty())
-                .findFirst();
-        unused.ifPresent(name -> leader.api().annotateOwner(record, name, ""));
-        return unused.isPresent();
+        Map<String, String> annotations = record.getMetadata().getAnnotations();
+        if (annotations.containsKey(MAIN) && rendering.commandless().isEmpty()) {
+            leader.api().annotateOwner(record, MAIN, "");
+            return true;
+        }
+        if (annotations.containsKey(SIDECARS) && rendering.guarding().commandless().isEmpty()) {
+            leader.api().annotateOwner(record, SIDECARS, "");
+            return true;
+        }
+        return false;
     }
 
     private Plan replacePruned(Snapshot snapshot, Rendering rendering, Plan plan) {
@@ -178,34 +190,57 @@ public final class ImageConfigs {
         if (pulls.pods().isEmpty()) {
             return plan;
         }
-        SidecarEntrypoints sidecars = rendering.guarding().entrypoints();
-        Map<String, ImageConfig> pins = new HashMap<>(sidecars.configs());
-        rendering.image().ifPresent(config -> pins.put(rendering.commandless().orElseThrow(), config));
-        List<String> failing = pulls.containers().flatMap(container -> ImagePins.digestOf(container).stream()).toList();
-        pins.entrySet().removeIf(pin -> pin.getKey().contains("@") || !failing.contains(pin.getValue().digest()));
-        for (Map.Entry<String, ImageConfig> pin : pins.entrySet()) {
+        for (Map.Entry<String, ImageConfig> pin : findFailingPins(rendering, pulls).entrySet()) {
             String image = pin.getKey();
-            ImageConfig now = pruned.replacementOf(snapshot.key(), image, pin.getValue(), architectureOf(rendering))
-                    .orElse(null);
-            if (now != null && (rendering.commandless().equals(Optional.of(image))
-                    ? store(rendering, MAIN, new Main(image, templateOf(rendering), now))
-                    : store(rendering, SIDECARS, new Sidecars(templateOf(rendering), sidecars.with(image, now))))) {
-                leader.events().warning(snapshot, Reason.ImagePruned, ImagePins.replaced(image, pin.getValue(), now));
+            ImageConfig old = pin.getValue();
+            Optional<ImageConfig> replacement = pruned.replacementOf(snapshot.key(), image, old,
+                    architectureOf(rendering));
+            if (replacement.isPresent() && storePin(rendering, image, replacement.get())) {
+                leader.events().warning(snapshot, Reason.ImagePruned,
+                        ImagePins.replaced(image, old, replacement.get()));
                 return plan.requeue(Plan.SOON);
             }
         }
         return plan.requeue(Plan.RESYNC);
     }
 
+    /** The images that are named by a tag, and pinned to a digest that a pod cannot pull. */
+    private static Map<String, ImageConfig> findFailingPins(Rendering rendering, FailedPulls pulls) {
+        Map<String, ImageConfig> pins = new HashMap<>(rendering.guarding().entrypoints().configs());
+        if (rendering.image().isPresent()) {
+            pins.put(rendering.commandless().orElseThrow(), rendering.image().get());
+        }
+        List<String> failing = new ArrayList<>();
+        pulls.containers().forEach(container -> ImagePins.digestOf(container).ifPresent(failing::add));
+        pins.entrySet().removeIf(pin -> pin.getKey().contains("@") || !failing.contains(pin.getValue().digest()));
+        return pins;
+    }
+
+    private boolean storePin(Rendering rendering, String image, ImageConfig config) {
+        if (rendering.commandless().equals(Optional.of(image))) {
+            return store(rendering, MAIN, new Main(image, templateOf(rendering), config));
+        }
+        SidecarEntrypoints entrypoints = rendering.guarding().entrypoints().with(image, config);
+        return store(rendering, SIDECARS, new Sidecars(templateOf(rendering), entrypoints));
+    }
+
     private Optional<String> architectureOf(Rendering rendering) {
-        return ImageConfig.architecture(PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow().getSpec())
-                .or(() -> Optional.of(architectures).filter(all -> all.size() == 1).map(List::getFirst));
+        Optional<String> selected = ImageConfig.architecture(renderPlainTemplate(rendering).getSpec());
+        if (selected.isEmpty() && architectures.size() == 1) {
+            return Optional.of(architectures.getFirst());
+        }
+        return selected;
+    }
+
+    private static PodTemplateSpec renderPlainTemplate(Rendering rendering) {
+        HasMetadata object = rendering.plain().getFirst().object();
+        return PodTemplates.of(object).orElseThrow();
     }
 
     /** Empty if the rendering has the main container's entry point. Otherwise takes the next step to get it. */
     private Optional<Plan> awaitMain(Snapshot snapshot, Rendering rendering, String image) {
-        Optional<Main> stored = storedMain(records, rendering);
-        Optional<Plan> waiting = Optional.of(reading(image));
+        Optional<Main> stored = readStoredMain(records, rendering);
+        Optional<Plan> waiting = Optional.of(waitForImage(image));
         if (stored.isPresent() && templateOf(rendering).equals(stored.get().template)) {
             // The record may have arrived after the snapshot was taken.
             return rendering.image().equals(stored.map(Main::config)) ? Optional.empty() : waiting;
@@ -217,26 +252,27 @@ public final class ImageConfigs {
             return waiting;
         }
         if (failure.isPresent() && (stored.isEmpty() || lookup.isUnauthorized())) {
-            return Optional.of(unreadable(image, lookup));
+            return Optional.of(refuseUnreadable(image, lookup));
         }
         ImageConfig config = failure.isEmpty() ? lookup.response.resultNow() : stored.orElseThrow().config;
-        if (store(rendering, MAIN, new Main(image, templateOf(rendering), config)) && failure.isPresent()) {
+        boolean written = store(rendering, MAIN, new Main(image, templateOf(rendering), config));
+        if (written && failure.isPresent()) {
             leader.events().warning(snapshot, Reason.ImageUnreadable,
                     image + " keeps its digest, because its registry cannot be asked: " + failure.get());
         }
         return waiting;
     }
 
-    private static Plan reading(String image) {
+    private static Plan waitForImage(String image) {
         return Plan.of(Phase.Pending, Reason.ReadingImage, "the entry point of " + image + " is being read")
                 .requeue(Plan.SOON);
     }
 
-    private static Plan unreadable(String image, Lookup lookup) {
-        return Plan.of(Phase.Refused, Reason.ImageUnreadable,
-                "the entry point of " + image + " cannot be read: " + lookup.failure().orElse("")
-                        + "; or set `command`")
-                .requeue(lookup.response.isDone() ? Plan.RESYNC : Plan.SOON);
+    private static Plan refuseUnreadable(String image, Lookup lookup) {
+        String message = "the entry point of " + image + " cannot be read: " + lookup.failure().orElse("")
+                + "; or set `command`";
+        Duration delay = lookup.response.isDone() ? Plan.RESYNC : Plan.SOON;
+        return Plan.of(Phase.Refused, Reason.ImageUnreadable, message).requeue(delay);
     }
 
     /** Empty if the rendering has the entry points of the other containers. Otherwise takes the next step to get them. */
@@ -244,23 +280,32 @@ public final class ImageConfigs {
         if (rendering.guarding().images().isEmpty()) {
             return Optional.empty();
         }
-        Optional<Sidecars> stored = stored(records, rendering, SIDECARS, Sidecars.class);
+        Optional<Sidecars> stored = readStored(records, rendering, SIDECARS, Sidecars.class);
         SidecarEntrypoints earlier = stored.map(Sidecars::entrypoints).orElse(SidecarEntrypoints.NONE);
-        Optional<Plan> waiting = Optional.of((plan.changesObjects()
+        Plan meanwhile = plan.changesObjects()
                 ? Plan.of(Phase.Pending, Reason.ReadingImage, "the entry points of its other containers are being read")
-                : plan).requeue(Plan.SOON));
+                : plan;
+        Optional<Plan> waiting = Optional.of(meanwhile.requeue(Plan.SOON));
         if (stored.isPresent() && stored.get().template.equals(templateOf(rendering))) {
             return earlier.equals(rendering.guarding().entrypoints()) ? Optional.empty() : waiting;
         }
         Map<String, Lookup> byImage = new HashMap<>();
         rendering.guarding().images().forEach(image -> byImage.put(image, lookUp(rendering, image, false)));
         boolean done = byImage.values().stream().allMatch(lookup -> lookup.response.isDone());
-        Optional<Plan> refusal = byImage.entrySet().stream()
-                .filter(each -> each.getValue().isUnauthorized() && earlier.configs().containsKey(each.getKey()))
-                .findFirst().map(each -> unreadable(each.getKey(), each.getValue()));
-        if (refusal.isPresent() || !done) {
-            return refusal.or(() -> waiting);
+        for (Map.Entry<String, Lookup> each : byImage.entrySet()) {
+            if (each.getValue().isUnauthorized() && earlier.configs().containsKey(each.getKey())) {
+                return Optional.of(refuseUnreadable(each.getKey(), each.getValue()));
+            }
         }
+        if (done) {
+            SidecarEntrypoints entrypoints = collectEntrypoints(byImage, earlier);
+            store(rendering, SIDECARS, new Sidecars(templateOf(rendering), entrypoints));
+        }
+        return waiting;
+    }
+
+    /** The results of finished lookups. An image whose lookup has failed keeps its earlier entry point. */
+    private static SidecarEntrypoints collectEntrypoints(Map<String, Lookup> byImage, SidecarEntrypoints earlier) {
         Map<String, ImageConfig> configs = new HashMap<>();
         Map<String, String> failures = new HashMap<>();
         byImage.forEach((image, lookup) -> {
@@ -275,19 +320,17 @@ public final class ImageConfigs {
                 failures.put(image, failure.get());
             }
         });
-        store(rendering, SIDECARS, new Sidecars(templateOf(rendering), new SidecarEntrypoints(configs, failures)));
-        return waiting;
+        return new SidecarEntrypoints(configs, failures);
     }
 
     private Lookup lookUp(Rendering rendering, String image, boolean main) {
         Map<String, Lookup> byImage = lookups.computeIfAbsent(rendering.workload().key(), _ -> new HashMap<>());
         byImage.values().removeIf(lookup -> !lookup.template.equals(templateOf(rendering)));
         Lookup last = byImage.get(image);
-        if (last != null && !((main || last.isUnauthorized()) && last.response.state() == Future.State.FAILED
-                && time.since(last.startedAt).compareTo(RETRY) >= 0)) {
+        if (last != null && !isDueForRetry(last, main)) {
             return last;
         }
-        PodTemplateSpec pod = PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow();
+        PodTemplateSpec pod = renderPlainTemplate(rendering);
         Optional<String> architecture = architectureOf(rendering);
         FutureTask<ImageConfig> response = new FutureTask<>(() -> {
             ImageConfig config = registries.read(image, architecture);
@@ -297,17 +340,26 @@ public final class ImageConfigs {
             return config;
         });
         Thread.ofVirtual().name("registry").start(response);
-        Lookup lookup = new Lookup(templateOf(rendering), response, time.nanos(),
-                last == null ? Optional.empty() : last.error());
+        Optional<Throwable> lastError = last == null ? Optional.empty() : last.error();
+        Lookup lookup = new Lookup(templateOf(rendering), response, time.nanos(), lastError);
         byImage.put(image, lookup);
         return lookup;
     }
 
+    private boolean isDueForRetry(Lookup last, boolean main) {
+        boolean retriable = main || last.isUnauthorized();
+        return retriable && last.response.state() == Future.State.FAILED
+                && time.since(last.startedAt).compareTo(RETRY) >= 0;
+    }
+
     /** False if the record is not in the cache yet. */
     private boolean store(Rendering rendering, String annotation, Object content) {
-        Optional<WorkloadRecord> record = records.cachedGuardOwner(rendering.workload().key());
-        record.ifPresent(owner -> leader.api().annotateOwner(owner, annotation, JSON.valueToTree(content).toString()));
-        return record.isPresent();
+        Optional<WorkloadRecord> owner = records.cachedGuardOwner(rendering.workload().key());
+        if (owner.isEmpty()) {
+            return false;
+        }
+        leader.api().annotateOwner(owner.get(), annotation, JSON.valueToTree(content).toString());
+        return true;
     }
 
     private static String templateOf(Rendering rendering) {
@@ -316,15 +368,18 @@ public final class ImageConfigs {
                 : rendering.safeguards().template();
     }
 
-    private static Optional<Main> storedMain(RecordStore records, Rendering rendering) {
-        return rendering.commandless()
-                .flatMap(
-                        image -> stored(records, rendering, MAIN, Main.class).filter(main -> image.equals(main.image)));
+    private static Optional<Main> readStoredMain(RecordStore records, Rendering rendering) {
+        Optional<String> image = rendering.commandless();
+        if (image.isEmpty()) {
+            return Optional.empty();
+        }
+        return readStored(records, rendering, MAIN, Main.class).filter(main -> image.get().equals(main.image));
     }
 
-    private static <T> Optional<T> stored(RecordStore records, Rendering rendering, String annotation, Class<T> type) {
-        String text = records.cachedGuardOwner(rendering.workload().key())
-                .map(record -> new MarkedObject(record).annotation(annotation)).orElse("");
+    private static <T> Optional<T> readStored(RecordStore records, Rendering rendering, String annotation,
+            Class<T> type) {
+        Optional<WorkloadRecord> owner = records.cachedGuardOwner(rendering.workload().key());
+        String text = owner.isPresent() ? new MarkedObject(owner.get()).annotation(annotation) : "";
         try {
             return text.isEmpty() ? Optional.empty() : Optional.ofNullable(JSON.readValue(text, type));
         } catch (JsonProcessingException e) {

@@ -19,9 +19,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetList;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,21 +50,18 @@ public record SupersededPods(LeaderApi leader) {
     public void stop(EventSubject events, ObjectName name, List<Pod> pods) {
         List<Pod> live = pods.stream().filter(pod -> !pod.isMarkedForDeletion() && !new PodFacts(pod).ended()).toList();
         if (live.stream().anyMatch(pod -> hasGuardLabel(pod) && hasEarlierStandby(live, pod))) {
-            leader.reader().get(name).filter(InjectedMarks::hasGuardLabel)
-                    .flatMap(object -> new Subject(object).standbys(leader.reader()))
-                    .ifPresent(standbys -> scaleDown(events, standbys,
-                            "the label guards the workload now; delete that Deployment"));
+            stopStandbysOfLabelled(events, name);
         }
-        live.stream().filter(SupersededPods::serves).findFirst().ifPresent(holder -> stopOtherVersions(events, name,
-                holder, live.stream().filter(pod -> hasOtherImage(template(pod), template(holder))).toList()));
+        Pod holder = live.stream().filter(SupersededPods::serves).findFirst().orElse(null);
+        if (holder != null) {
+            stopOtherVersions(events, name, holder, selectWithOtherImage(live, template(holder)));
+        }
     }
 
     /** For a process. Makes no request unless it deletes. */
     public void deleteOlderStandbys(Snapshot snapshot) {
         List<Pod> pods = snapshot.observed().pods().stream().filter(pod -> !pod.isMarkedForDeletion()).toList();
-        Pod holder = pods.stream().filter(pod -> new PodFacts(pod).ready()
-                && pod.getMetadata().getName().equals(snapshot.tracked().guard().status().holder())).findFirst()
-                .orElse(null);
+        Pod holder = findReadyPod(pods, snapshot.tracked().guard().status().holder());
         if (holder == null || snapshot.paused()) {
             return;
         }
@@ -76,26 +75,51 @@ public record SupersededPods(LeaderApi leader) {
         }
     }
 
+    private static @Nullable Pod findReadyPod(List<Pod> pods, String name) {
+        for (Pod pod : pods) {
+            if (new PodFacts(pod).ready() && pod.getMetadata().getName().equals(name)) {
+                return pod;
+            }
+        }
+        return null;
+    }
+
+    private void stopStandbysOfLabelled(EventSubject events, ObjectName name) {
+        HasMetadata object = leader.reader().get(name).orElse(null);
+        if (object == null || !InjectedMarks.hasGuardLabel(object)) {
+            return;
+        }
+        Optional<Deployment> standbys = new Subject(object).standbys(leader.reader());
+        if (standbys.isPresent()) {
+            scaleDown(events, standbys.get(), "the label guards the workload now; delete that Deployment");
+        }
+    }
+
     private void stopOtherVersions(EventSubject events, ObjectName name, Pod holder, List<Pod> others) {
-        Subject object = others.isEmpty() ? null : leader.reader().get(name).map(Subject::new).orElse(null);
+        if (others.isEmpty()) {
+            return;
+        }
+        Subject object = leader.reader().get(name).map(Subject::new).orElse(null);
         if (object == null) {
             return;
         }
         // The others may also be the new pods, while an old holder serves.
-        List<Pod> old = others.stream().filter(pod -> hasOtherImage(template(pod), object.pod())).toList();
+        List<Pod> old = selectWithOtherImage(others, object.pod());
         if (old.isEmpty()) {
             return;
         }
-        Optional<Deployment> leftBehind = object.standbys(leader.reader())
-                .filter(standbys -> hasOtherImage(template(standbys), object.pod()));
-        if (leftBehind.filter(standbys -> hasMovedTag(template(standbys), object.pod())).isPresent()
-                && hasEarlierStandby(old, holder)) {
-            scaleDown(events, leftBehind.get(), "another version of its image's tag has served; apply the output of"
+        Deployment standbys = object.standbys(leader.reader()).orElse(null);
+        if (standbys == null || !hasOtherImage(template(standbys), object.pod())) {
+            stopReplicaSets(object, old);
+            return;
+        }
+        if (hasMovedTag(template(standbys), object.pod()) && hasEarlierStandby(old, holder)) {
+            scaleDown(events, standbys, "another version of its image's tag has served; apply the output of"
                     + " `highlander inject` again");
         }
         // Kubernetes would scale the present ReplicaSet of the standbys up again.
-        stopReplicaSets(object,
-                old.stream().filter(pod -> leftBehind.isEmpty() || !InjectedWorkload.isStandby(pod)).toList());
+        List<Pod> withoutStandbys = old.stream().filter(pod -> !InjectedWorkload.isStandby(pod)).toList();
+        stopReplicaSets(object, withoutStandbys);
     }
 
     /** A webhook may have rewritten the pods' images, so their ReplicaSets' templates are compared with the object's too. */
@@ -104,8 +128,11 @@ public record SupersededPods(LeaderApi leader) {
             return;
         }
         String namespace = object.object().getMetadata().getNamespace();
-        for (ReplicaSet set : leader.reader().client().apps().replicaSets().inNamespace(namespace)
-                .withLabelSelector(object.selector()).list().getItems()) {
+        ReplicaSetList sets = leader.reader().client().apps().replicaSets()
+                .inNamespace(namespace)
+                .withLabelSelector(object.selector())
+                .list();
+        for (ReplicaSet set : sets.getItems()) {
             if (set.getSpec().getReplicas() > 0
                     && hasOtherImage(set.getSpec().getTemplate(), object.pod())
                     && pods.stream().anyMatch(pod -> pod.hasOwnerReferenceFor(set))) {
@@ -124,8 +151,14 @@ public record SupersededPods(LeaderApi leader) {
     }
 
     private static boolean hasEarlierStandby(List<Pod> pods, Pod later) {
-        return !InjectedWorkload.isStandby(later) && pods.stream().anyMatch(pod -> InjectedWorkload.isStandby(pod)
-                && !created(pod).isAfter(created(later)));
+        if (InjectedWorkload.isStandby(later)) {
+            return false;
+        }
+        return pods.stream().anyMatch(pod -> InjectedWorkload.isStandby(pod) && !created(pod).isAfter(created(later)));
+    }
+
+    private static List<Pod> selectWithOtherImage(List<Pod> pods, PodTemplateSpec reference) {
+        return pods.stream().filter(pod -> hasOtherImage(template(pod), reference)).toList();
     }
 
     private static boolean hasGuardLabel(Pod pod) {

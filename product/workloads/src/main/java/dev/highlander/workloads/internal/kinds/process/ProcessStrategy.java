@@ -26,16 +26,20 @@ import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Plans each pod name of a process with a {@link PodPlanner}, and merges the plans. The holder's gives the status, and an update replaces the holder last. */
 public final class ProcessStrategy implements KindStrategy {
@@ -44,26 +48,37 @@ public final class ProcessStrategy implements KindStrategy {
     private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 
     /** A pod name, with its pod if that exists. */
-    private record Slot(Optional<Pod> pod, Plan plan) {}
+    private record Slot(Optional<Pod> pod, Plan plan) {
+        boolean hasPod(Predicate<Pod> test) {
+            return pod.isPresent() && test.test(pod.get());
+        }
+    }
+
+    /** The first slot in this order gives the status. */
+    private enum Rank {
+        COMPLETED, HOLDER, READY, RUNNING, NOT_FAILED, FAILED, GONE
+    }
 
     /** Every name that a pod of a process can have; without standbys it has the first. */
     public static List<String> podNames(WorkloadKey process) {
         String first = Renderer.podName(process.name());
-        return IntStream.rangeClosed(1, Guard.MOST_STANDBYS + 1)
-                .mapToObj(number -> number == 1 ? first : first + "-" + number).toList();
+        List<String> names = new ArrayList<>(List.of(first));
+        for (int number = 2; number <= Guard.MOST_STANDBYS + 1; number++) {
+            names.add(first + "-" + number);
+        }
+        return Collections.unmodifiableList(names);
     }
 
     @Override
     public Plan plan(Snapshot snapshot) {
         String holder = snapshot.tracked().guard().status().holder();
-        List<Slot> slots = slots(snapshot).stream().sorted(Comparator.comparingInt((Slot slot) -> rank(slot, holder))
-                .thenComparing(slot -> slot.pod.filter(
-                        pod -> slot.plan.is(Phase.Failed) && FailureCount.isLast(snapshot.history().failures(), pod))
-                        .isEmpty()))
-                .toList();
+        List<Slot> slots = planSlots(snapshot);
+        Comparator<Slot> byRank = Comparator.comparing(slot -> rank(slot, holder));
+        slots.sort(byRank.thenComparing(slot -> !isLastFailure(slot, snapshot)));
         Plan plan = slots.getFirst().plan;
         List<Slot> others = slots.subList(1, slots.size());
-        if (stopsRunningPod(slots.getFirst()) && others.stream().noneMatch(ProcessStrategy::canTakeOver)
+        if (stopsRunningPod(slots.getFirst())
+                && others.stream().noneMatch(ProcessStrategy::canTakeOver)
                 && others.stream().anyMatch(other -> isStarting(other, snapshot.now()))) {
             plan = Plan.of(Phase.Replacing, Reason.SpecChanged, "the holder hands over when a new standby waits")
                     .requeue(STANDBY_POLL).about(plan.subject());
@@ -76,63 +91,77 @@ public final class ProcessStrategy implements KindStrategy {
 
     @Override
     public WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
-        Optional<Pod> pod = pod(snapshot, plan);
-        // Only an event says why a pod stays in ContainerCreating.
-        Plan explained = pod
-                .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !GuardedPod.isAtGate(it)
-                        && new PodFacts(it).lastError().isEmpty())
-                .flatMap(snapshot.observed().warning())
-                .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message()))
-                .orElse(plan);
-        return ProcessStatus.of(explained, pod, snapshot.history().failures().count(), snapshot.observed().podError(),
-                fault, snapshot.generation(),
+        Optional<Pod> pod = findPod(snapshot, plan);
+        Plan explained = pod.isPresent() ? explainPending(snapshot, plan, pod.get()) : plan;
+        int failures = snapshot.history().failures().count();
+        return ProcessStatus.of(explained, pod, failures, snapshot.observed().podError(), fault, snapshot.generation(),
                 snapshot.previous(), snapshot.now());
+    }
+
+    /** Only an event says why a pod stays in ContainerCreating. */
+    private static Plan explainPending(Snapshot snapshot, Plan plan, Pod pod) {
+        boolean unexplained = plan.is(Phase.Pending) && plan.message().isEmpty() && !GuardedPod.isAtGate(pod)
+                && new PodFacts(pod).lastError().isEmpty();
+        if (!unexplained) {
+            return plan;
+        }
+        Fault warning = snapshot.observed().warning().apply(pod).orElse(null);
+        if (warning == null) {
+            return plan;
+        }
+        return plan.reporting(Phase.Pending, new Cause.Quoted(warning.reason()), warning.message());
     }
 
     @Override
     public Map<String, Object> details(Snapshot snapshot, Plan plan) {
         Map<String, Object> details = new LinkedHashMap<>();
-        pod(snapshot, plan).map(Pod::getStatus).ifPresent(status -> {
+        PodStatus status = findPod(snapshot, plan).map(Pod::getStatus).orElse(null);
+        if (status != null) {
             details.put("podPhase", requireNonNullElse(status.getPhase(), ""));
             details.put("podIP", requireNonNullElse(status.getPodIP(), ""));
             details.put("hostIP", requireNonNullElse(status.getHostIP(), ""));
-        });
+        }
         return details;
     }
 
-    private static Optional<Pod> pod(Snapshot snapshot, Plan plan) {
+    private static Optional<Pod> findPod(Snapshot snapshot, Plan plan) {
         return plan.subject().or(snapshot::main).map(Pod.class::cast);
     }
 
-    private static List<Slot> slots(Snapshot snapshot) {
+    private static List<Slot> planSlots(Snapshot snapshot) {
         List<Pod> pods = snapshot.observed().objects().stream().map(Pod.class::cast).toList();
         String completion = snapshot.history().completion().fingerprint();
         boolean completed = !completion.isEmpty();
         Rendering rendering = snapshot.rendering().orElseThrow();
         int replicas = completed ? 1 : 1 + rendering.guarding().standbys(rendering.spec());
         Optional<String> completedBy = snapshot.tracked().guard().completedBy(completion);
-        Snapshot.PodTimers unseen = new Snapshot.PodTimers(
-                new Counters(snapshot.previous().restarts(), snapshot.previous().failuresInRow()),
-                Duration.ZERO, Duration.ZERO);
+        Counters counters = new Counters(snapshot.previous().restarts(), snapshot.previous().failuresInRow());
+        Snapshot.PodTimers initialTimers = new Snapshot.PodTimers(counters, Duration.ZERO, Duration.ZERO);
         List<String> names = podNames(snapshot.key());
         List<Slot> slots = new ArrayList<>();
-        int creatable = completed ? replicas : creatablePods(snapshot, pods);
+        int creatable = completed ? replicas : countCreatablePods(snapshot, pods);
         for (String name : names) {
             Optional<Pod> pod = pods.stream().filter(one -> one.getMetadata().getName().equals(name)).findFirst();
-            if (pod.isEmpty() && creatable-- <= 0) {
-                continue;
+            if (pod.isEmpty()) {
+                if (creatable <= 0) {
+                    continue;
+                }
+                creatable--;
             }
             Optional<PodFacts> facts = pod.map(PodFacts::new);
             // Any pod may have been the holder. One that still waits for work which another has completed goes.
-            boolean superfluous = completedBy.filter(other -> !other.equals(name)).isPresent()
-                    && facts.filter(it -> !it.finished()).isPresent();
-            if ((names.indexOf(name) < replicas && !superfluous)
-                    || (completed && facts.filter(PodFacts::completed).isPresent())) {
-                slots.add(new Slot(pod,
-                        planner(snapshot, name, facts).plan(pod, snapshot.tracked().pods().getOrDefault(name, unseen),
-                                () -> predecessor(snapshot, pods), completed)));
+            boolean completedByOther = completedBy.isPresent() && !completedBy.get().equals(name);
+            boolean superfluous = completedByOther && facts.isPresent() && !facts.get().finished();
+            boolean desired = names.indexOf(name) < replicas && !superfluous;
+            boolean didTheWork = completed && facts.isPresent() && facts.get().completed();
+            if (desired || didTheWork) {
+                PodPlanner planner = createPlanner(snapshot, name, facts);
+                Snapshot.PodTimers timers = snapshot.tracked().pods().getOrDefault(name, initialTimers);
+                Plan plan = planner.plan(pod, timers, () -> findPredecessor(snapshot, pods), completed);
+                slots.add(new Slot(pod, plan));
             } else if (pod.isPresent()) {
-                slots.add(new Slot(pod, Planner.remove(snapshot.scope(), List.of(pod.get()), List.of()).about(pod)));
+                Plan removal = Planner.remove(snapshot.scope(), List.of(pod.get()), List.of());
+                slots.add(new Slot(pod, removal.about(pod)));
             }
         }
         return slots;
@@ -142,64 +171,96 @@ public final class ProcessStrategy implements KindStrategy {
      * A standby takes over after a failure without asking the controller. So a process never has more pods that can still start its program than
      * {@code maxRestarts} leaves it starts. Deleting the pod that used up the limit allows one more start.
      */
-    private static int creatablePods(Snapshot snapshot, List<Pod> pods) {
+    private static int countCreatablePods(Snapshot snapshot, List<Pod> pods) {
         ProcessSpec spec = (ProcessSpec) snapshot.rendering().orElseThrow().spec();
         if (spec.maxRestarts() < 0 || spec.restartPolicy() != RestartPolicy.Never) {
             return Integer.MAX_VALUE;
         }
         RunHistory.Failures failures = snapshot.history().failures();
-        int starts = Math.max(spec.maxRestarts() + 1 - failures.count(),
-                pods.stream().anyMatch(pod -> FailureCount.isLast(failures, pod)) ? 0 : 1);
-        return starts - (int) pods.stream().filter(pod -> !FailureCount.isCounted(failures, pod)).count();
+        boolean lastFailedPodExists = pods.stream().anyMatch(pod -> FailureCount.isLast(failures, pod));
+        int starts = Math.max(spec.maxRestarts() + 1 - failures.count(), lastFailedPodExists ? 0 : 1);
+        int uncounted = (int) pods.stream().filter(pod -> !FailureCount.isCounted(failures, pod)).count();
+        return starts - uncounted;
     }
 
-    private static PodPlanner planner(Snapshot snapshot, String podName, Optional<PodFacts> present) {
+    private static PodPlanner createPlanner(Snapshot snapshot, String podName, Optional<PodFacts> present) {
         Rendering rendering = snapshot.rendering().orElseThrow();
+        String fingerprint = rendering.fingerprint();
         // The pod that did the work stays, with its log, although the controller's settings have changed since.
-        String fingerprint = present.filter(PodFacts::completed).map(pod -> pod.annotation(Marks.FINGERPRINT))
-                .filter(own -> !own.isEmpty() && own.equals(snapshot.history().completion().fingerprint()))
-                .orElse(rendering.fingerprint());
-        return new PodPlanner(snapshot.scope(), (ProcessSpec) rendering.spec(),
-                snapshot.owner().isEmpty() ? Marks.FILE_OWNER : snapshot.ownerUid(),
-                fingerprint, snapshot.configDigest(), () -> rendering.plain().getFirst(), () -> {
-                    Rendered pod = rendering.objects().getFirst();
-                    pod.object().getMetadata().setName(podName);
-                    return pod;
-                }, snapshot.history().failures().count());
+        if (present.isPresent() && present.get().completed()) {
+            String own = present.get().annotation(Marks.FINGERPRINT);
+            if (!own.isEmpty() && own.equals(snapshot.history().completion().fingerprint())) {
+                fingerprint = own;
+            }
+        }
+        String ownerUid = snapshot.owner().isEmpty() ? Marks.FILE_OWNER : snapshot.ownerUid();
+        Supplier<Rendered> plain = () -> rendering.plain().getFirst();
+        Supplier<Rendered> create = () -> {
+            Rendered pod = rendering.objects().getFirst();
+            pod.object().getMetadata().setName(podName);
+            return pod;
+        };
+        return new PodPlanner(snapshot.scope(), (ProcessSpec) rendering.spec(), ownerUid, fingerprint,
+                snapshot.configDigest(), plain, create, snapshot.history().failures().count());
     }
 
     /** Two pods may exist at once only if both are guarded. */
-    private static String predecessor(Snapshot snapshot, List<Pod> pods) {
+    private static String findPredecessor(Snapshot snapshot, List<Pod> pods) {
         boolean guarded = snapshot.rendering().flatMap(Rendering::guard).isPresent();
-        return pods.stream()
-                .filter(pod -> !new PodFacts(pod).ended() && !(guarded && GuardedPod.isGuarded(pod.getSpec())))
-                .findFirst()
-                .map(pod -> "pod " + pod.getMetadata().getName()).orElseGet(snapshot.observed().predecessor());
+        for (Pod pod : pods) {
+            if (!new PodFacts(pod).ended() && !(guarded && GuardedPod.isGuarded(pod.getSpec()))) {
+                return "pod " + pod.getMetadata().getName();
+            }
+        }
+        return snapshot.observed().predecessor().get();
     }
 
-    /** The slot with the lowest rank gives the status. */
-    private static int rank(Slot slot, String holder) {
-        return List.of(slot.plan.is(Phase.Completed),
-                slot.pod.filter(pod -> pod.getMetadata().getName().equals(holder)).isPresent(),
-                slot.pod.map(PodFacts::new).filter(PodFacts::ready).isPresent() && !slot.plan.gone(),
-                slot.plan.is(Phase.Running),
-                !slot.plan.is(Phase.Failed) && !slot.plan.gone(), !slot.plan.gone(), true).indexOf(true);
+    private static Rank rank(Slot slot, String holder) {
+        if (slot.plan.is(Phase.Completed)) {
+            return Rank.COMPLETED;
+        }
+        if (slot.hasPod(pod -> pod.getMetadata().getName().equals(holder))) {
+            return Rank.HOLDER;
+        }
+        if (slot.hasPod(pod -> new PodFacts(pod).ready()) && !slot.plan.gone()) {
+            return Rank.READY;
+        }
+        if (slot.plan.is(Phase.Running)) {
+            return Rank.RUNNING;
+        }
+        if (slot.plan.gone()) {
+            return Rank.GONE;
+        }
+        return slot.plan.is(Phase.Failed) ? Rank.FAILED : Rank.NOT_FAILED;
+    }
+
+    private static boolean isLastFailure(Slot slot, Snapshot snapshot) {
+        return slot.plan.is(Phase.Failed)
+                && slot.hasPod(pod -> FailureCount.isLast(snapshot.history().failures(), pod));
     }
 
     private static boolean stopsRunningPod(Slot slot) {
-        return slot.plan.actions().stream().anyMatch(action -> action instanceof Action.Stop stop
-                && (stop.reason() == Action.StopReason.CHANGED || stop.reason() == Action.StopReason.CONFIG_CHANGED))
-                && slot.pod.map(PodFacts::new).filter(PodFacts::running).isPresent();
+        boolean stopsForChange = slot.plan.actions().stream().anyMatch(ProcessStrategy::isStopForChange);
+        return stopsForChange && slot.hasPod(pod -> new PodFacts(pod).running());
+    }
+
+    private static boolean isStopForChange(Action action) {
+        return action instanceof Action.Stop stop
+                && (stop.reason() == Action.StopReason.CHANGED || stop.reason() == Action.StopReason.CONFIG_CHANGED);
     }
 
     private static boolean canTakeOver(Slot slot) {
-        return slot.plan.is(Phase.Running) && slot.pod.filter(GuardedPod::isAtGate).isPresent();
+        return slot.plan.is(Phase.Running) && slot.hasPod(GuardedPod::isAtGate);
     }
 
     private static boolean isStarting(Slot slot, Instant now) {
-        return slot.plan.actions().stream().anyMatch(Action.Stop.class::isInstance) || slot.pod.map(Pod::getMetadata)
-                .map(pod -> Timestamps.parse(pod.getDeletionTimestamp())
-                        .orElseGet(() -> Timestamps.orEpoch(pod.getCreationTimestamp())))
-                .map(since -> now.isBefore(since.plus(STANDBY_TIMEOUT))).orElse(true);
+        boolean stopsPod = slot.plan.actions().stream().anyMatch(Action.Stop.class::isInstance);
+        if (stopsPod || slot.pod.isEmpty()) {
+            return true;
+        }
+        ObjectMeta metadata = slot.pod.get().getMetadata();
+        Instant created = Timestamps.orEpoch(metadata.getCreationTimestamp());
+        Instant since = Timestamps.parse(metadata.getDeletionTimestamp()).orElse(created);
+        return now.isBefore(since.plus(STANDBY_TIMEOUT));
     }
 }

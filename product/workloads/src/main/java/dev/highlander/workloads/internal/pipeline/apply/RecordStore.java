@@ -36,12 +36,14 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,11 +84,14 @@ public final class RecordStore {
     public static void installDefinition(KubernetesClient client) {
         String name = HasMetadata.getFullResourceName(WorkloadRecord.class);
         try {
-            if (client.raw(
-                    "/apis/" + HasMetadata.getApiVersion(WorkloadRecord.class) + "/workloadrecords?limit=1") == null) {
-                CustomResources.definitions(CustomResources.GROUP).stream()
-                        .filter(definition -> definition.getMetadata().getName().equals(name))
-                        .forEach(definition -> client.resource(definition).create());
+            String path = "/apis/" + HasMetadata.getApiVersion(WorkloadRecord.class) + "/workloadrecords?limit=1";
+            if (client.raw(path) != null) {
+                return;
+            }
+            for (HasMetadata definition : CustomResources.definitions(CustomResources.GROUP)) {
+                if (definition.getMetadata().getName().equals(name)) {
+                    client.resource(definition).create();
+                }
             }
         } catch (KubernetesClientException e) {
             if (e.getCode() != 409 && !Thread.currentThread().isInterrupted()) {
@@ -112,14 +117,14 @@ public final class RecordStore {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
-            List<Pod> pods = objects.stream().filter(scope::owns).map(Pod.class::cast).toList();
-            RunHistory.Failures failures = rendering
-                    .map(it -> FailureCount.update(stored.failures(), pods, it.fingerprint(), now))
-                    .orElse(stored.failures());
-            return stored.with(failures)
-                    .with(completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects,
-                            guard,
-                            now));
+            RunHistory.Failures failures = stored.failures();
+            if (rendering.isPresent()) {
+                List<Pod> pods = selectOwnPods(scope, objects);
+                failures = FailureCount.update(failures, pods, rendering.get().fingerprint(), now);
+            }
+            Optional<String> desired = rendering.map(Rendering::fingerprint);
+            Completion completion = updateCompletion(scope, stored.completion(), desired, work, objects, guard, now);
+            return stored.with(failures).with(completion);
         }
         for (HasMetadata object : objects) {
             if (object instanceof CronJob cron && scope.owns(cron)) {
@@ -131,50 +136,97 @@ public final class RecordStore {
             return stored;
         }
         // Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due.
-        return firstSchedule.apply(spec).map(first -> stored.with(first.schedule())).orElse(stored);
+        Optional<FirstSchedule> first = firstSchedule.apply(spec);
+        return first.isPresent() ? stored.with(first.get().schedule()) : stored;
     }
 
-    private Completion completion(Scope scope, Completion stored, Optional<String> desired, Optional<ProcessWork> work,
-            List<HasMetadata> pods,
-            GuardReport guard, Instant now) {
+    private static List<Pod> selectOwnPods(Scope scope, List<HasMetadata> objects) {
+        return objects.stream().filter(scope::owns).map(Pod.class::cast).toList();
+    }
+
+    private Completion updateCompletion(Scope scope, Completion stored, Optional<String> desired,
+            Optional<ProcessWork> work, List<HasMetadata> pods, GuardReport guard, Instant now) {
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
-        Optional<String> elsewhere = newerImport(scope.key(), stored.time())
-                .filter(_ -> pods.isEmpty() && desired.isPresent());
-        if (elsewhere.isPresent()) {
+        Optional<String> elsewhere = findNewerImport(scope.key(), stored.time());
+        if (elsewhere.isPresent() && pods.isEmpty() && desired.isPresent()) {
             cache.exits().forget(scope.key());
             String time = timeOf(elsewhere.get()).toString();
             return elsewhere.get().startsWith(COMPLETED)
-                    ? new Completion(desired.orElseThrow(), time, work.orElseThrow().digest())
+                    ? new Completion(desired.get(), time, work.orElseThrow().digest())
                     : new Completion("", time);
         }
-        Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
-                .filter(PodFacts::completed).findFirst()
-                .map(pod -> pod.annotation(Marks.FINGERPRINT)).or(() -> cache.completedFingerprint(scope.key()))
-                .or(() -> guard.completion().map(GuardReport.Completion::fingerprint));
-        // The event of an eviction or a failed probe may arrive after the pod's exit has been recorded as a completion.
-        boolean retracted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
-                .anyMatch(pod -> pod.exitedWithZero() && pod.annotation(Marks.GUARD).isEmpty()
-                        && Attempts.current(pod.pod()).filter(PodEvents::explains).isPresent());
-        String completed = Stream.concat(seen.stream(), Stream.of(retracted ? "" : stored.fingerprint()))
-                .filter(known -> !known.isEmpty())
-                .filter(known -> desired.map(known::equals).orElse(true)
-                        || (known.equals(stored.fingerprint()) && work.orElseThrow().digest().equals(stored.work()))
-                        || work.orElseThrow().hadFingerprint(known, pods))
-                .findFirst().orElse("");
-        boolean same = completed.equals(stored.fingerprint());
-        return new Completion(completed, same ? stored.time() : now.toString(),
-                completed.isEmpty() ? "" : work.map(ProcessWork::digest).orElse(same ? stored.work() : ""));
+        List<Pod> ownPods = selectOwnPods(scope, pods);
+        List<String> candidates = new ArrayList<>();
+        findCompletedFingerprint(scope.key(), ownPods, guard).ifPresent(candidates::add);
+        if (ownPods.stream().noneMatch(RecordStore::retractsCompletion)) {
+            candidates.add(stored.fingerprint());
+        }
+        String completed = "";
+        for (String fingerprint : candidates) {
+            if (!fingerprint.isEmpty() && isOfDesiredWork(fingerprint, stored, desired, work, pods)) {
+                completed = fingerprint;
+                break;
+            }
+        }
+        boolean unchanged = completed.equals(stored.fingerprint());
+        String time = unchanged ? stored.time() : now.toString();
+        if (completed.isEmpty()) {
+            return new Completion("", time, "");
+        }
+        String knownDigest = unchanged ? stored.work() : "";
+        return new Completion(completed, time, work.map(ProcessWork::digest).orElse(knownDigest));
+    }
+
+    /** Asks the present pods, then the pods that the watch has shown, then the guard's Lease. */
+    private Optional<String> findCompletedFingerprint(WorkloadKey key, List<Pod> pods, GuardReport guard) {
+        for (Pod pod : pods) {
+            PodFacts facts = new PodFacts(pod);
+            if (facts.completed()) {
+                return Optional.of(facts.annotation(Marks.FINGERPRINT));
+            }
+        }
+        Optional<String> watched = cache.completedFingerprint(key);
+        if (watched.isPresent()) {
+            return watched;
+        }
+        return guard.completion().map(GuardReport.Completion::fingerprint);
+    }
+
+    /** The event of an eviction or a failed probe may arrive after the pod's exit has been recorded as a completion. */
+    private static boolean retractsCompletion(Pod pod) {
+        PodFacts facts = new PodFacts(pod);
+        return facts.exitedWithZero()
+                && facts.annotation(Marks.GUARD).isEmpty()
+                && Attempts.current(pod).filter(PodEvents::explains).isPresent();
+    }
+
+    /** Whether a completion with this fingerprint counts for what is desired now. */
+    private static boolean isOfDesiredWork(String fingerprint, Completion stored, Optional<String> desired,
+            Optional<ProcessWork> work, List<HasMetadata> pods) {
+        if (desired.isEmpty() || fingerprint.equals(desired.get())) {
+            return true;
+        }
+        ProcessWork desiredWork = work.orElseThrow();
+        if (fingerprint.equals(stored.fingerprint()) && desiredWork.digest().equals(stored.work())) {
+            return true;
+        }
+        return desiredWork.hadFingerprint(fingerprint, pods);
     }
 
     /** The history of a cron job, with the cursor of another cluster if that is ahead. */
     public RunHistory cronHistory(WorkloadKey key, Optional<WorkloadRecord> record, CronJob cron) {
         RunHistory history = historyOf(record);
-        return newerImport(key, Backlogs.sharedCursor(history)).map(text -> text.split(" ", 2))
-                .map(parts -> Backlogs.handedOver(history).with(new Schedule(
-                        // The times since the cursor are due only if the other cluster followed the same schedule.
-                        parts[0].equals(digest(cron.getSpec().getSchedule())) ? cron.getSpec().getSchedule() : "",
-                        requireNonNullElse(cron.getSpec().getTimeZone(), ""), parts[1], "")))
-                .orElse(history);
+        Optional<String> elsewhere = findNewerImport(key, Backlogs.sharedCursor(history));
+        if (elsewhere.isEmpty()) {
+            return history;
+        }
+        String[] digestAndCursor = elsewhere.get().split(" ", 2);
+        String expression = cron.getSpec().getSchedule();
+        // The times since the cursor are due only if the other cluster followed the same schedule.
+        boolean sameSchedule = digestAndCursor[0].equals(digest(expression));
+        String timeZone = requireNonNullElse(cron.getSpec().getTimeZone(), "");
+        Schedule schedule = new Schedule(sameSchedule ? expression : "", timeZone, digestAndCursor[1], "");
+        return Backlogs.handedOver(history).with(schedule);
     }
 
     /** Stores a history that was derived from {@code base}, if it differs. The write conflicts if the record has changed or appeared since. */
@@ -183,14 +235,19 @@ public final class RecordStore {
             WorkloadRecord next = blank(key.namespace(), name(key),
                     Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
             next.setSpec(history);
-            pending.written(key, base.map(old -> api.replace(keepMissed(old), next)).orElseGet(() -> api.create(next)));
+            WorkloadRecord written = base.isPresent() ? api.replace(keepMissed(base.get()), next) : api.create(next);
+            pending.written(key, written);
             changed.run();
         }
     }
 
     /** The last scheduled time that a cron job has missed, even if runs have started on time since; empty if there is none. */
     public String lastMissed(WorkloadKey key) {
-        return record(key).map(found -> new MarkedObject(keepMissed(found)).annotation(LAST_MISSED)).orElse("");
+        Optional<WorkloadRecord> record = record(key);
+        if (record.isEmpty()) {
+            return "";
+        }
+        return new MarkedObject(keepMissed(record.get())).annotation(LAST_MISSED);
     }
 
     /** Copies the missed time into an annotation, because the next run can clear it before it was reported. */
@@ -219,11 +276,12 @@ public final class RecordStore {
 
     /** Writes our epoch on a record that has an older one, so that a former leader's delete conflicts. */
     public void fence(ApiWriter api, WorkloadKey key) {
-        record(key).filter(old -> new MarkedObject(old).epoch() < api.epoch()).ifPresent(old -> {
+        WorkloadRecord old = record(key).orElse(null);
+        if (old != null && new MarkedObject(old).epoch() < api.epoch()) {
             WorkloadRecord next = new WorkloadRecord();
             next.setSpec(old.getSpec());
             pending.written(key, api.replace(old, next));
-        });
+        }
     }
 
     /** Forgets a workload that was removed, so that one of the same name starts afresh. */
@@ -243,11 +301,13 @@ public final class RecordStore {
     /** The owner of the pods of the config file's processes in a namespace: {@code kubectl drain} refuses a pod without a controller. */
     public HasMetadata fileOwner(ApiWriter api, ApiReader reader, String namespace) {
         WorkloadRecord owner = blank(namespace, Marks.FILE_OWNER + tenantSuffix, Map.of());
-        return cache.record(namespace, owner.getMetadata().getName()).map(HasMetadata.class::cast).orElseGet(() -> {
-            synchronized (this) {
-                return reader.get(ObjectName.of(owner)).orElseGet(() -> api.create(owner));
-            }
-        });
+        Optional<WorkloadRecord> cached = cache.record(namespace, owner.getMetadata().getName());
+        if (cached.isPresent()) {
+            return cached.get();
+        }
+        synchronized (this) {
+            return reader.get(ObjectName.of(owner)).orElseGet(() -> api.create(owner));
+        }
     }
 
     /** The record that owns the rights of a workload's guard, as it is to be created. */
@@ -264,16 +324,24 @@ public final class RecordStore {
     /** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
     public Map<String, String> export() {
         Map<String, String> all = new TreeMap<>(imported);
-        Stream.concat(cache.recorded(), pending.keys().stream()).forEach(key -> {
-            RunHistory history = history(key);
-            String text = key.kind() == WorkloadKind.CRON_JOB
-                    ? digest(history.schedule().expression()) + " " + Backlogs.sharedCursor(history)
-                    : (history.completion().fingerprint().isEmpty() ? OPEN : COMPLETED) + history.completion().time();
-            if (timeOf(text).isAfter(timeOf(all.getOrDefault(key.toString(), "")))) {
-                all.put(key.toString(), text);
+        List<WorkloadKey> keys = Stream.concat(cache.recorded(), pending.keys().stream()).toList();
+        for (WorkloadKey key : keys) {
+            String own = toExportText(key);
+            String known = all.getOrDefault(key.toString(), "");
+            if (timeOf(own).isAfter(timeOf(known))) {
+                all.put(key.toString(), own);
             }
-        });
+        }
         return all;
+    }
+
+    private String toExportText(WorkloadKey key) {
+        RunHistory history = history(key);
+        if (key.kind() == WorkloadKind.CRON_JOB) {
+            return digest(history.schedule().expression()) + " " + Backlogs.sharedCursor(history);
+        }
+        Completion completion = history.completion();
+        return (completion.fingerprint().isEmpty() ? OPEN : COMPLETED) + completion.time();
     }
 
     /** Drops what another cluster has recorded for a workload. */
@@ -286,9 +354,12 @@ public final class RecordStore {
         imported.putAll(exported);
     }
 
-    private Optional<String> newerImport(WorkloadKey key, String recordedTime) {
-        return Optional.ofNullable(imported.get(key.toString()))
-                .filter(text -> text.contains(" ") && timeOf(text).isAfter(Timestamps.orEpoch(recordedTime)));
+    private Optional<String> findNewerImport(WorkloadKey key, String recordedTime) {
+        String text = imported.get(key.toString());
+        if (text == null || !text.contains(" ") || !timeOf(text).isAfter(Timestamps.orEpoch(recordedTime))) {
+            return Optional.empty();
+        }
+        return Optional.of(text);
     }
 
     private static Instant timeOf(String exported) {
@@ -300,9 +371,9 @@ public final class RecordStore {
     }
 
     public Optional<WorkloadRecord> record(WorkloadKey key) {
-        return pending
-                .overlay(key, WorkloadRecord.class, () -> cache.record(key.namespace(), name(key)).stream().toList())
-                .stream().findFirst();
+        Supplier<List<WorkloadRecord>> cached = () -> cache.record(key.namespace(), name(key)).stream().toList();
+        List<WorkloadRecord> found = pending.overlay(key, WorkloadRecord.class, cached);
+        return found.stream().findFirst();
     }
 
     private String name(WorkloadKey key) {
@@ -311,8 +382,13 @@ public final class RecordStore {
 
     private WorkloadRecord blank(String namespace, String name, Map<String, String> labels) {
         WorkloadRecord record = new WorkloadRecord();
-        record.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(name).addToLabels(labels)
-                .addToLabels(Marks.MANAGED_BY, Marks.MANAGER).addToLabels(Marks.TENANT, tenant).build());
+        record.setMetadata(new ObjectMetaBuilder()
+                .withNamespace(namespace)
+                .withName(name)
+                .addToLabels(labels)
+                .addToLabels(Marks.MANAGED_BY, Marks.MANAGER)
+                .addToLabels(Marks.TENANT, tenant)
+                .build());
         return record;
     }
 }

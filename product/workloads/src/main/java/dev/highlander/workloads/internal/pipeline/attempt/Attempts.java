@@ -15,19 +15,20 @@ import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,7 @@ public final class Attempts {
     private static final int SIGNAL_BASE = 128;
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
+    private static final Set<String> NORMAL_WAITING_REASONS = Set.of("", "ContainerCreating", "PodInitializing");
 
     private final PodFields pod;
     private final Optional<Job> job;
@@ -64,7 +66,7 @@ public final class Attempts {
         this.job = job;
         this.inits = this.pod.initStatuses();
         this.restarts = this.pod.restartsInPlace() + inits.stream().mapToInt(Attempts::restartCount).sum();
-        this.containerStatus = decidingContainer(this.pod, inits);
+        this.containerStatus = findDecidingContainer(this.pod, inits);
         this.container = containerStatus.map(ContainerStatus::getName).orElse(this.pod.mainName());
     }
 
@@ -82,7 +84,10 @@ public final class Attempts {
     public static List<Attempt> of(Pod pod, Optional<Job> job) {
         Attempts attempts = new Attempts(pod, job);
         Optional<Attempt> current = attempts.current();
-        return Stream.concat(attempts.previous(current.isPresent()).stream(), current.stream()).toList();
+        List<Attempt> all = new ArrayList<>(2);
+        attempts.previous(current.isPresent()).ifPresent(all::add);
+        current.ifPresent(all::add);
+        return Collections.unmodifiableList(all);
     }
 
     /** The attempt that runs, or has ended and is not about to be restarted. */
@@ -94,18 +99,26 @@ public final class Attempts {
     public static Optional<Attempt> lastEnded(Pod pod) {
         Attempts attempts = new Attempts(pod, Optional.empty());
         Optional<Attempt> current = attempts.current();
-        return current.filter(attempt -> attempt.result().hasEnded())
-                .or(() -> attempts.fromLastState(current.isPresent()));
+        if (current.isPresent() && current.get().result().hasEnded()) {
+            return current;
+        }
+        return attempts.fromLastState(current.isPresent());
     }
 
     /** The last attempt that has ended, even if it is the failure of an init container whose retry has succeeded. */
     public static Optional<Attempt> lastEndedInAnyContainer(Pod pod) {
-        return of(pod, Optional.empty()).reversed().stream().filter(attempt -> attempt.result().hasEnded()).findFirst();
+        for (Attempt attempt : of(pod, Optional.empty()).reversed()) {
+            if (attempt.result().hasEnded()) {
+                return Optional.of(attempt);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether an attempt's container has started again, so that the attempt's log is what the kubelet calls the previous one. */
     public static boolean hasPreviousLog(Pod pod, Attempt attempt) {
-        return ofContainer(pod, attempt).current().filter(current -> !current.id().equals(attempt.id())).isPresent();
+        Optional<Attempt> current = ofContainer(pod, attempt).current();
+        return current.isPresent() && !current.get().id().equals(attempt.id());
     }
 
     /** What an attempt's program has left as its termination message. That is output, so the attempt's cause omits it. */
@@ -115,32 +128,42 @@ public final class Attempts {
         if (status == null) {
             return "";
         }
-        boolean isCurrent = attempts.current().filter(current -> current.id().equals(attempt.id())).isPresent();
-        String message = exit(isCurrent ? status.getState() : status.getLastState()).map(end -> text(end.getMessage()))
-                .orElse("");
+        Optional<Attempt> current = attempts.current();
+        boolean isCurrent = current.isPresent() && current.get().id().equals(attempt.id());
+        Optional<ContainerStateTerminated> end = exit(isCurrent ? status.getState() : status.getLastState());
+        String message = end.isPresent() ? text(end.get().getMessage()) : "";
         return attempt.message().endsWith(detail(message)) ? "" : message;
     }
 
     /** The outcome of an attempt whose pod is gone. */
     public static Attempt afterRemoval(Attempt attempt) {
-        return attempt.result().hasEnded()
-                ? attempt
-                : attempt.with(RunResult.Interrupted, Cause.NodeLost,
-                        onServer(attempt) + "its pod was removed before its node reported an exit");
+        if (attempt.result().hasEnded()) {
+            return attempt;
+        }
+        String message = onServer(attempt) + "its pod was removed before its node reported an exit";
+        return attempt.with(RunResult.Interrupted, Cause.NodeLost, message);
     }
 
     /** What is wrong with a container in this state: a failure, or why it cannot start. */
     public static Optional<String> problem(@Nullable ContainerState state) {
-        return exit(state).filter(end -> code(end) != 0).map(end -> describe(end, false))
-                .or(() -> Optional.ofNullable(state).map(ContainerState::getWaiting)
-                        .filter(waiting -> !Set.of("", "ContainerCreating", "PodInitializing")
-                                .contains(text(waiting.getReason())))
-                        .map(waiting -> "waits: " + waiting.getReason() + detail(waiting.getMessage())));
+        if (state == null) {
+            return Optional.empty();
+        }
+        ContainerStateTerminated end = state.getTerminated();
+        if (end != null && code(end) != 0) {
+            return Optional.of(describe(end, false));
+        }
+        ContainerStateWaiting waiting = state.getWaiting();
+        if (waiting == null || NORMAL_WAITING_REASONS.contains(text(waiting.getReason()))) {
+            return Optional.empty();
+        }
+        return Optional.of("waits: " + waiting.getReason() + detail(waiting.getMessage()));
     }
 
     /** Whether the guard's gate has ended a container, rather than its program. */
     public static boolean isEndedByGate(Pod pod, ContainerStatus container) {
-        return exit(container.getState()).filter(end -> isByGate(pod, container.getName(), end)).isPresent();
+        Optional<ContainerStateTerminated> end = exit(container.getState());
+        return end.isPresent() && isByGate(pod, container.getName(), end.get());
     }
 
     /** Reads the container in which an attempt ran. */
@@ -152,12 +175,21 @@ public final class Attempts {
         if (StartClaim.isWithdrawn(pod.pod())) {
             return Optional.empty();
         }
-        Optional<ContainerState> state = containerStatus.map(ContainerStatus::getState);
-        Optional<Attempt> ended = state.flatMap(Attempts::exit).map(end -> exited(end, restarts)).or(this::withoutExit);
-        return ended.map(attempt -> namingServer(Interruptions.apply(attempt, pod.pod(), job)))
-                .or(() -> state.map(ContainerState::getRunning)
-                        .map(running -> attempt(restarts, running.getStartedAt(), "", NO_EXIT_CODE)
-                                .with(RunResult.Running, Cause.None, PodNotice.PROCESSES_REMAIN.messageOf(pod.pod()))));
+        ContainerState state = containerStatus.map(ContainerStatus::getState).orElse(null);
+        Optional<ContainerStateTerminated> end = exit(state);
+        Optional<Attempt> ended = end.isPresent()
+                ? Optional.of(classifyExit(end.get(), restarts))
+                : findEndWithoutExit();
+        if (ended.isPresent()) {
+            Attempt attempt = Interruptions.apply(ended.get(), pod.pod(), job);
+            return Optional.of(addServerToMessage(attempt));
+        }
+        if (state == null || state.getRunning() == null) {
+            return Optional.empty();
+        }
+        Attempt running = createAttempt(restarts, state.getRunning().getStartedAt(), "", NO_EXIT_CODE);
+        String notice = PodNotice.PROCESSES_REMAIN.messageOf(pod.pod());
+        return Optional.of(running.with(RunResult.Running, Cause.None, notice));
     }
 
     /**
@@ -165,7 +197,7 @@ public final class Attempts {
      * pod when an init container has failed and succeeded already.
      */
     private Optional<Attempt> previous(boolean hasCurrent) {
-        if (containerStatus.filter(Attempts::hasRunBefore).isPresent()) {
+        if (containerStatus.isPresent() && hasRunBefore(containerStatus.get())) {
             return fromLastState(hasCurrent);
         }
         for (ContainerStatus init : inits.reversed()) {
@@ -187,33 +219,40 @@ public final class Attempts {
         if (end == null || index < 0) {
             return Optional.empty();
         }
-        Attempt attempt = exited(end, index);
+        Attempt attempt = classifyExit(end, index);
         // After a reboot, an init container that had succeeded runs again.
         if (attempt.result() == RunResult.Succeeded && !container.equals(pod.mainName())) {
             return Optional.empty();
         }
-        return Optional.of(namingServer(attempt));
+        return Optional.of(addServerToMessage(attempt));
     }
 
     /** A pod can end without an exit: its node rejects it, or it is deleted while its image cannot be pulled. */
-    private Optional<Attempt> withoutExit() {
-        if (!pod.ended() && (!pod.pod().isMarkedForDeletion()
-                || containerStatus.flatMap(each -> exit(each.getLastState())).isPresent())) {
+    private Optional<Attempt> findEndWithoutExit() {
+        ContainerStatus status = containerStatus.orElse(null);
+        boolean hasExitedBefore = status != null && exit(status.getLastState()).isPresent();
+        boolean deletedBeforeAnyExit = pod.pod().isMarkedForDeletion() && !hasExitedBefore;
+        if (!pod.ended() && !deletedBeforeAnyExit) {
             return Optional.empty();
         }
         if (pod.phase().equals("Succeeded")) {
-            return Optional.of(exited(new ContainerStateTerminated(), restarts));
+            return Optional.of(classifyExit(new ContainerStateTerminated(), restarts));
         }
-        Attempt attempt = attempt(restarts, "", "", NO_EXIT_CODE);
-        return containerStatus.flatMap(each -> problem(each.getState())).map(problem -> subject() + " " + problem)
-                .or(() -> Optional
-                        .of("pod failed" + detail(pod.status().getReason()) + detail(pod.status().getMessage()))
-                        .filter(_ -> pod.ended()))
-                .map(message -> attempt.with(RunResult.Failed, Cause.StartFailed, message));
+        Optional<String> problem = status == null ? Optional.empty() : problem(status.getState());
+        String message;
+        if (problem.isPresent()) {
+            message = subject() + " " + problem.get();
+        } else if (pod.ended()) {
+            message = "pod failed" + detail(pod.status().getReason()) + detail(pod.status().getMessage());
+        } else {
+            return Optional.empty();
+        }
+        Attempt attempt = createAttempt(restarts, "", "", NO_EXIT_CODE);
+        return Optional.of(attempt.with(RunResult.Failed, Cause.StartFailed, message));
     }
 
-    private Attempt exited(ContainerStateTerminated end, int index) {
-        Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
+    private Attempt classifyExit(ContainerStateTerminated end, int index) {
+        Attempt attempt = createAttempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
         boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
         String message = subject() + " " + describe(end, lostLease || container.equals(GateVersion.INSTALLER));
@@ -234,7 +273,7 @@ public final class Attempts {
             return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
         }
         if (code(end) != 0) {
-            return attempt.with(RunResult.Failed, cause(end), message);
+            return attempt.with(RunResult.Failed, classifyFailure(end), message);
         }
         return mustKeepRunning(end)
                 ? attempt.with(RunResult.Failed, Cause.ExitCode, message)
@@ -252,7 +291,7 @@ public final class Attempts {
         return !HostProgram.hasMode(spec, HostProgram.Mode.PROCESS) || ran.compareTo(HostProgram.STARTED_AFTER) < 0;
     }
 
-    private Cause cause(ContainerStateTerminated end) {
+    private Cause classifyFailure(ContainerStateTerminated end) {
         if (!container.equals(pod.mainName())) {
             return Cause.InitContainer;
         }
@@ -266,10 +305,15 @@ public final class Attempts {
     }
 
     /** A container that could not start has no start time, or that of 1970. */
-    private Attempt attempt(int index, @Nullable String startedAt, @Nullable String finishedAt, int exitCode) {
+    private Attempt createAttempt(int index, @Nullable String startedAt, @Nullable String finishedAt, int exitCode) {
         ObjectMeta metadata = pod.pod().getMetadata();
-        String start = Stream.of(text(startedAt), text(finishedAt), text(metadata.getCreationTimestamp()))
-                .filter(time -> !time.isEmpty() && !time.startsWith("1970")).findFirst().orElse("");
+        String start = "";
+        for (String time : List.of(text(startedAt), text(finishedAt), text(metadata.getCreationTimestamp()))) {
+            if (!time.isEmpty() && !time.startsWith("1970")) {
+                start = time;
+                break;
+            }
+        }
         return new Attempt(metadata.getUid() + "/" + index, metadata.getName(), container, start, text(finishedAt),
                 RunResult.Running, Cause.None, exitCode, "", "", server());
     }
@@ -280,7 +324,7 @@ public final class Attempts {
     }
 
     /** The cause of a program that may run on any server says on which it was. */
-    private Attempt namingServer(Attempt attempt) {
+    private Attempt addServerToMessage(Attempt attempt) {
         if (!StartClaim.isRequired(pod.pod()) || !attempt.result().isFailure()) {
             return attempt;
         }
@@ -300,9 +344,10 @@ public final class Attempts {
         String label = Set.of("", "Error", "Completed").contains(text(end.getReason()))
                 ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
                 : end.getReason();
-        return (signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end))
-                + (label.isEmpty() ? "" : " (" + label + ")")
-                + (byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "");
+        String ending = signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end);
+        String reason = label.isEmpty() ? "" : " (" + label + ")";
+        String quote = byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "";
+        return ending + reason + quote;
     }
 
     private static boolean hasNotStarted(ContainerStateTerminated end) {
@@ -310,16 +355,28 @@ public final class Attempts {
     }
 
     private static boolean isByGate(Pod pod, String container, ContainerStateTerminated end) {
-        return (code(end) == Gate.LEASE_LOST || code(end) == GuardedContainer.POD_OUTDATED)
-                && pod.getSpec() != null && PodContainers.all(pod.getSpec())
-                        .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));
+        boolean hasGateCode = code(end) == Gate.LEASE_LOST || code(end) == GuardedContainer.POD_OUTDATED;
+        if (!hasGateCode || pod.getSpec() == null) {
+            return false;
+        }
+        return PodContainers.all(pod.getSpec())
+                .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));
     }
 
     /** An init container that has failed, else the first that has not succeeded, else the main container. */
-    private static Optional<ContainerStatus> decidingContainer(PodFields pod, List<ContainerStatus> inits) {
-        return inits.stream().filter(init -> exit(init.getState()).filter(end -> code(end) == 0).isEmpty())
-                .min(Comparator.comparing(init -> exit(init.getState()).isEmpty()))
-                .or(() -> pod.containerStatus(pod.mainName()));
+    private static Optional<ContainerStatus> findDecidingContainer(PodFields pod, List<ContainerStatus> inits) {
+        for (ContainerStatus init : inits) {
+            Optional<ContainerStateTerminated> end = exit(init.getState());
+            if (end.isPresent() && code(end.get()) != 0) {
+                return Optional.of(init);
+            }
+        }
+        for (ContainerStatus init : inits) {
+            if (exit(init.getState()).isEmpty()) {
+                return Optional.of(init);
+            }
+        }
+        return pod.containerStatus(pod.mainName());
     }
 
     private static boolean hasRunBefore(ContainerStatus container) {

@@ -4,6 +4,7 @@ import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
@@ -21,6 +22,7 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -29,7 +31,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,13 +79,14 @@ public final class InformerCache {
         resourceWrites = new PendingWrites(this, memory);
         CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
         exits = new PodExits(settings.identity().tenant(), pod -> jobsKnown.isDone() && !hasJob(pod));
-        pods = follow(
-                informers.watch(client, Pod.class).handler(deletions.before(exits)).handler(deletions.before(history)),
-                changed);
-        jobs = follow(informers.watch(client, Job.class)
-                .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
-        records = follow(informers.watch(client, WorkloadRecord.class)
-                .handler(new OnDelete<WorkloadRecord>(record -> ownWorkload(record).forEach(exits::forget))), changed);
+        Informers.Source<Pod> podSource = informers.watch(client, Pod.class)
+                .handler(deletions.before(exits))
+                .handler(deletions.before(history));
+        pods = follow(podSource, changed);
+        OnDelete<Job> onJobDeleted = new OnDelete<>(job -> exits.forgetJob(job.getMetadata().getUid()));
+        jobs = follow(informers.watch(client, Job.class).handler(onJobDeleted), changed);
+        OnDelete<WorkloadRecord> onRecordDeleted = new OnDelete<>(record -> ownWorkload(record).forEach(exits::forget));
+        records = follow(informers.watch(client, WorkloadRecord.class).handler(onRecordDeleted), changed);
         CompletableFuture<Void> recordsKnown = informers.whenSynced();
         var _ = recordsKnown.thenRun(() -> jobsKnown.complete(null));
         for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
@@ -91,19 +94,21 @@ public final class InformerCache {
             objects.put(type, follow(informers.watch(client, type), changed));
         }
         for (WorkloadKind kind : WorkloadKind.values()) {
-            resources.put(kind,
-                    informers.watch(client, CustomResources.type(kind)).limitAfter(recordsKnown)
-                            // Those that nobody serves get a warning, so others must not displace them.
-                            .limit(resource -> isForeign(resource) && resource.getStatus() == null,
-                                    MAX_OF_OTHER_TENANTS)
-                            .limit(this::isForeign, MAX_OF_OTHER_TENANTS)
-                            .feed(WorkloadResource::key, changed).start());
+            Informer<? extends WorkloadResource> informer = informers.watch(client, CustomResources.type(kind))
+                    .limitAfter(recordsKnown)
+                    // Those that nobody serves get a warning, so others must not displace them.
+                    .limit(resource -> isForeign(resource) && resource.getStatus() == null, MAX_OF_OTHER_TENANTS)
+                    .limit(this::isForeign, MAX_OF_OTHER_TENANTS)
+                    .feed(WorkloadResource::key, changed)
+                    .start();
+            resources.put(kind, informer);
         }
 
         objectsKnown = informers.whenSynced();
-        warnings = new WarningEvents(informers.watch(client, Event.class),
-                objectsKnown.thenCombine(namedAfterWorkload, (_, named) -> about -> concerns(about, named)),
-                about -> cached(about).flatMap(object -> ownWorkload(object).stream()).toList(), changed);
+        CompletableFuture<Predicate<ObjectReference>> concernsTenant = objectsKnown.thenCombine(namedAfterWorkload,
+                (_, named) -> about -> concerns(about, named));
+        warnings = new WarningEvents(informers.watch(client, Event.class), concernsTenant, this::findOwnWorkloads,
+                changed);
     }
 
     /** Completes when all but the events have been listed. */
@@ -113,35 +118,38 @@ public final class InformerCache {
 
     /** One that this tenant has served keeps its record only while it is known to exist. */
     private boolean isForeign(WorkloadResource resource) {
-        return !isOurs(resource)
-                && ofApp(records, resource.key()).noneMatch(record -> ownWorkload(record).contains(resource.key()));
+        return !isOurs(resource) && findOwn(records, resource.key()).isEmpty();
     }
 
     /** Empty for another tenant's object, even of the same name. */
     private List<WorkloadKey> ownWorkload(HasMetadata object) {
         MarkedObject marked = new MarkedObject(object);
-        return marked.isOf(settings.identity().tenant()) ? marked.workload().stream().toList() : List.of();
+        if (!marked.isOf(settings.identity().tenant())) {
+            return List.of();
+        }
+        return marked.workload().stream().toList();
     }
 
     private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
         return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .limit(object -> !new MarkedObject(object).isOf(settings.identity().tenant()), MAX_OF_OTHER_TENANTS)
-                .index(BY_APP,
-                        object -> List.of(
-                                object.getMetadata().getNamespace() + "/" + new MarkedObject(object).label(Marks.APP)))
+                .index(BY_APP, object -> List.of(appKeyOf(object)))
                 .feedAll(this::ownWorkload, changed)
                 .start();
     }
 
+    private static String appKeyOf(HasMetadata object) {
+        return object.getMetadata().getNamespace() + "/" + new MarkedObject(object).label(Marks.APP);
+    }
+
     /** The pod with the first pod name of a process, whichever tenant's it is. */
     public Optional<Pod> pod(WorkloadKey process) {
-        return Optional.ofNullable(pods.get(process.namespace() + "/" + Renderer.podName(process.name())))
-                .map(this::explain);
+        Pod pod = pods.get(process.namespace() + "/" + Renderer.podName(process.name()));
+        return pod == null ? Optional.empty() : Optional.of(explain(pod));
     }
 
     public List<Pod> podsOf(WorkloadKey workload) {
-        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(this::explain)
-                .toList();
+        return findOwn(pods, workload).stream().map(this::explain).toList();
     }
 
     /** The Jobs of a cron job, {@link #withAttempts with their attempts}. */
@@ -152,7 +160,7 @@ public final class InformerCache {
 
     /** The same Jobs as they are stored, which saves looking at their pods. */
     public List<Job> jobsWithoutAttempts(WorkloadKey workload) {
-        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+        return findOwn(jobs, workload);
     }
 
     public Optional<WorkloadRecord> record(String namespace, String name) {
@@ -188,8 +196,12 @@ public final class InformerCache {
 
     /** The fingerprint of a process's latest pod, if that completed; the pod may be gone. */
     public Optional<String> completedFingerprint(WorkloadKey process) {
-        return exits.completed(process).map(this::explain).map(PodFacts::new).filter(PodFacts::completed)
-                .map(pod -> pod.annotation(Marks.FINGERPRINT));
+        Optional<Pod> latest = exits.completed(process);
+        if (latest.isEmpty()) {
+            return Optional.empty();
+        }
+        PodFacts pod = new PodFacts(explain(latest.get()));
+        return pod.completed() ? Optional.of(pod.annotation(Marks.FINGERPRINT)) : Optional.empty();
     }
 
     /** Jobs whose {@link JobAttempts} include those that the watch has shown, and those of their pods among {@code present}. */
@@ -199,9 +211,10 @@ public final class InformerCache {
     }
 
     private Job addAttempts(Job job, IndexedPods present) {
-        return JobAttempts.with(job, Stream.concat(exits.attempts(job, this::explain),
-                present.ownedBy(job)
-                        .flatMap(pod -> Attempts.of(explain(pod), Optional.of(job)).stream())));
+        Stream<Attempt> watched = exits.attempts(job, this::explain);
+        Stream<Attempt> ofPresentPods = present.ownedBy(job)
+                .flatMap(pod -> Attempts.of(explain(pod), Optional.of(job)).stream());
+        return JobAttempts.with(job, Stream.concat(watched, ofPresentPods));
     }
 
     /** The cached instance of a Job that was read from the API server, if it is of the same version. That saves its memory. */
@@ -224,27 +237,37 @@ public final class InformerCache {
     }
 
     private boolean hasJob(Pod pod) {
-        return pod.getMetadata().getOwnerReferences().stream()
-                .flatMap(owner -> Stream.ofNullable(jobs.get(pod.getMetadata().getNamespace() + "/" + owner.getName())))
-                .anyMatch(job -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
+        for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
+            Job job = jobs.get(pod.getMetadata().getNamespace() + "/" + owner.getName());
+            if (job != null && pod.hasOwnerReferenceFor(job.getMetadata().getUid())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The highest epoch on the tenant's objects and records. */
     public long highestEpoch() {
-        return Stream.of(List.of(pods, jobs, records), objects.values()).flatMap(Collection::stream)
-                .flatMap(informer -> informer.list().stream())
-                .filter(this::hasOwnTenantLabel).mapToLong(object -> new MarkedObject(object).epoch()).max().orElse(0);
+        List<HasMetadata> all = new ArrayList<>(pods.list());
+        all.addAll(jobs.list());
+        all.addAll(records.list());
+        for (Informer<? extends HasMetadata> informer : objects.values()) {
+            all.addAll(informer.list());
+        }
+        all.removeIf(object -> !hasOwnTenantLabel(object));
+        return all.stream().mapToLong(object -> new MarkedObject(object).epoch()).max().orElse(0);
     }
 
     /** Every CronJob of this tenant, and some of others. */
     public Stream<CronJob> cronJobs() {
-        return Objects.requireNonNull(objects.get(CronJob.class)).list().stream().map(CronJob.class::cast);
+        Informer<? extends HasMetadata> informer = Objects.requireNonNull(objects.get(CronJob.class));
+        return informer.list().stream().map(CronJob.class::cast);
     }
 
     /** A Deployment, StatefulSet, CronJob or Service, if it has the {@code managed-by} label. */
     public Optional<HasMetadata> object(ObjectName name) {
-        return Optional
-                .ofNullable(Objects.requireNonNull(objects.get(name.type())).get(name.namespace() + "/" + name.name()));
+        Informer<? extends HasMetadata> informer = Objects.requireNonNull(objects.get(name.type()));
+        return Optional.ofNullable(informer.get(name.namespace() + "/" + name.name()));
     }
 
     /** The resource version that the cache has reached for objects of this kind; empty if versions are opaque. */
@@ -260,15 +283,16 @@ public final class InformerCache {
 
     /** A workload's Deployment, StatefulSet, CronJob and Service. */
     public Stream<HasMetadata> objectsOf(WorkloadKey workload) {
-        return objects.values().stream().flatMap(informer -> ofApp(informer, workload))
-                .filter(object -> isOf(object, workload)).map(HasMetadata.class::cast);
+        Stream<HasMetadata> sameName = objects.values().stream().flatMap(informer -> ofApp(informer, workload));
+        return sameName.filter(object -> isOf(object, workload));
     }
 
     /** A workload's Pod, Deployment, StatefulSet or CronJob. */
     public Stream<HasMetadata> mainObjectsOf(WorkloadKey workload) {
-        return workload.kind() == WorkloadKind.PROCESS
-                ? pod(workload).map(HasMetadata.class::cast).stream()
-                : objectsOf(workload).filter(object -> !(object instanceof Service));
+        if (workload.kind() == WorkloadKind.PROCESS) {
+            return Stream.ofNullable(pod(workload).orElse(null));
+        }
+        return objectsOf(workload).filter(object -> !(object instanceof Service));
     }
 
     public boolean hasOwnTenantLabel(HasMetadata object) {
@@ -277,16 +301,36 @@ public final class InformerCache {
 
     /** Whether an object is this tenant's: by its label if it is cached with one, or else by {@code otherwise}. */
     public boolean concerns(ObjectReference about, Predicate<ObjectReference> otherwise) {
-        return cached(about).map(object -> new MarkedObject(object).label(Marks.TENANT))
-                .filter(tenant -> !tenant.isEmpty()).findFirst().map(settings.identity().tenant()::equals)
-                .orElseGet(() -> otherwise.test(about));
+        for (HasMetadata object : findCached(about)) {
+            String tenant = new MarkedObject(object).label(Marks.TENANT);
+            if (!tenant.isEmpty()) {
+                return settings.identity().tenant().equals(tenant);
+            }
+        }
+        return otherwise.test(about);
     }
 
-    private Stream<? extends HasMetadata> cached(ObjectReference about) {
+    private List<WorkloadKey> findOwnWorkloads(ObjectReference about) {
+        List<WorkloadKey> keys = new ArrayList<>();
+        for (HasMetadata object : findCached(about)) {
+            keys.addAll(ownWorkload(object));
+        }
+        return keys;
+    }
+
+    private List<HasMetadata> findCached(ObjectReference about) {
+        List<Informer<? extends HasMetadata>> informers = new ArrayList<>(List.of(pods, jobs));
+        informers.addAll(objects.values());
+        informers.addAll(resources.values());
         String key = about.getNamespace() + "/" + about.getName();
-        return Stream.of(List.of(pods, jobs), objects.values(), resources.values()).flatMap(Collection::stream)
-                .flatMap(informer -> Stream.ofNullable(informer.get(key)))
-                .filter(object -> object.getKind().equals(about.getKind()));
+        List<HasMetadata> found = new ArrayList<>();
+        for (Informer<? extends HasMetadata> informer : informers) {
+            HasMetadata object = informer.get(key);
+            if (object != null && object.getKind().equals(about.getKind())) {
+                found.add(object);
+            }
+        }
+        return found;
     }
 
     /** Whether an object is one in which the tenant's controllers keep their own records. */
@@ -303,17 +347,20 @@ public final class InformerCache {
 
     /** The workloads that have an object with this tenant's label; with duplicates. */
     public Stream<WorkloadKey> present() {
-        return Stream.concat(pods.list().stream(),
-                objects.values().stream().flatMap(informer -> informer.list().stream())).map(MarkedObject::new)
-                .filter(marked -> hasOwnTenantLabel(marked.object())).flatMap(object -> object.workload().stream());
+        Stream<Pod> allPods = pods.list().stream();
+        Stream<HasMetadata> others = objects.values().stream().flatMap(informer -> informer.list().stream());
+        return Stream.concat(allPods, others)
+                .filter(this::hasOwnTenantLabel)
+                .flatMap(object -> new MarkedObject(object).workload().stream());
     }
 
     /** The custom resource of a key, whichever tenant's it is, including our latest write to it. */
     public Optional<WorkloadResource> resource(WorkloadKey key) {
-        return resourceWrites.overlay(key, WorkloadResource.class,
-                () -> Stream.<WorkloadResource>ofNullable(informer(key.kind()).get(key.namespace() + "/" + key.name()))
-                        .toList())
-                .stream().findFirst();
+        List<WorkloadResource> found = resourceWrites.overlay(key, WorkloadResource.class, () -> {
+            WorkloadResource cached = informer(key.kind()).get(key.namespace() + "/" + key.name());
+            return cached == null ? List.of() : List.of(cached);
+        });
+        return found.stream().findFirst();
     }
 
     public void written(WorkloadResource response) {
@@ -332,6 +379,11 @@ public final class InformerCache {
     public boolean hasOtherTenantLabel(WorkloadResource resource) {
         String tenant = new MarkedObject(resource).label(Marks.TENANT);
         return !tenant.isEmpty() && !tenant.equals(settings.identity().tenant());
+    }
+
+    /** The objects of one type that this tenant has for a workload. */
+    private <T extends HasMetadata> List<T> findOwn(Informer<T> informer, WorkloadKey workload) {
+        return ofApp(informer, workload).filter(object -> ownWorkload(object).contains(workload)).toList();
     }
 
     private static <T extends HasMetadata> Stream<T> ofApp(Informer<T> informer, WorkloadKey workload) {

@@ -6,6 +6,7 @@ import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
@@ -24,10 +25,13 @@ import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +39,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /** Gathers what the rules need to know of declared, injected and labelled workloads. Not thread-safe. */
 public final class WorkloadObserver {
@@ -60,8 +63,9 @@ public final class WorkloadObserver {
     }
 
     Set<WorkloadKey> keys() {
-        Set<WorkloadKey> keys = Stream.concat(desired.unsortedKeys(), injected.keys())
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<WorkloadKey> keys = new TreeSet<>();
+        desired.unsortedKeys().forEach(keys::add);
+        injected.keys().forEach(keys::add);
         runs.retain(keys);
         return keys;
     }
@@ -69,51 +73,59 @@ public final class WorkloadObserver {
     /** Tells by its name whether a workload is deleted, and not just missing from this leader's file or cache. */
     Predicate<String> deleted(Set<WorkloadKey> keys) {
         boolean complete = injected.synced();
-        Set<String> known = Stream.of(keys.stream(), injected.keys(), store.cache().recorded()).flatMap(some -> some)
-                .map(WorkloadObserver::name).collect(Collectors.toSet());
+        Set<String> known = new HashSet<>();
+        keys.forEach(key -> known.add(name(key)));
+        injected.keys().forEach(key -> known.add(name(key)));
+        store.cache().recorded().forEach(key -> known.add(name(key)));
         return name -> complete && !known.contains(name);
     }
 
     String annotation(WorkloadKey key) {
-        return injected.get(key).flatMap(InjectedWorkload::object).or(() -> desired.resource(key))
-                .map(object -> new MarkedObject(object).annotation(Routing.ANNOTATION)).orElse("");
+        HasMetadata object = injected.get(key).flatMap(InjectedWorkload::object).orElse(null);
+        if (object == null) {
+            object = desired.resource(key).orElse(null);
+        }
+        return object == null ? "" : new MarkedObject(object).annotation(Routing.ANNOTATION);
     }
 
     /** {@code mayReadLog} is asked before each request for a pod's log. */
     Observation observe(WorkloadKey key, WorkloadMark mark, BooleanSupplier mayReadLog, Instant now) {
         WorkloadStatus status = statuses.apply(key);
         RunHistory history = store.records().history(key);
-        Optional<InjectedWorkload> foreign = injected.get(key);
-        List<Pod> pods = foreign.map(InjectedWorkload::pods).orElseGet(() -> store.cache().podsOf(key)).stream()
-                .map(store.cache()::explain).toList();
+        InjectedWorkload foreign = injected.get(key).orElse(null);
+        List<Pod> cachedPods = foreign != null ? foreign.pods() : store.cache().podsOf(key);
+        List<Pod> pods = cachedPods.stream().map(store.cache()::explain).toList();
         Function<Attempt, String> logs = attempt -> mayReadLog.getAsBoolean() ? readLog(pods, attempt) : "";
         boolean cron = key.kind() == WorkloadKind.CRON_JOB;
         List<RecordedRun> changed = List.of();
-        if (foreign.flatMap(InjectedWorkload::object).orElse(null) instanceof CronJob object) {
-            changed = runs.injected(key, object, pods, now).stream()
-                    .map(run -> mark.runs().isNew(run) ? withOutput(run, logs) : run).toList();
+        if (foreign != null && foreign.object().orElse(null) instanceof CronJob object) {
+            changed = addOutputToNewRuns(runs.injected(key, object, pods, now), mark, logs);
         } else if (cron) {
             changed = runs.declared(key, history.lastRun(), notifiesOnOutput(key), now);
         }
-        return new Observation(name(key), health(status, pods), cause(status), changed,
-                missed(key, mark, history),
-                cron ? Observation.Crashes.NONE : crashes(pods, history, logs), status.guard(), notifiesOnOutput(key),
-                server(pods, cron));
+        Observation.Missed missed = findMissed(key, mark, history);
+        Observation.Crashes crashes = cron ? Observation.Crashes.NONE : findCrashes(pods, history, logs);
+        return new Observation(name(key), classifyHealth(status, pods), describeCause(status), changed, missed, crashes,
+                status.guard(), notifiesOnOutput(key), findOnlyServer(pods, cron));
     }
 
     private boolean notifiesOnOutput(WorkloadKey key) {
-        return desired.declared(key).valid().flatMap(Workload::spec).orElse(null) instanceof CronJobSpec cron
-                && cron.notifyOnOutput().orElse(false);
+        WorkloadSpec spec = desired.declared(key).valid().flatMap(Workload::spec).orElse(null);
+        return spec instanceof CronJobSpec cron && cron.notifyOnOutput().orElse(false);
     }
 
-    /** Of a cron job, only active runs count. */
-    private static String server(List<Pod> pods, boolean cron) {
-        List<String> nodes = pods.stream().filter(pod -> !cron || !new PodFacts(pod).ended())
-                .map(pod -> requireNonNullElse(pod.getSpec().getNodeName(), "")).distinct().toList();
-        return nodes.size() == 1 ? nodes.getFirst() : "";
+    /** Empty unless all pods are on one server. Of a cron job, only active runs count. */
+    private static String findOnlyServer(List<Pod> pods, boolean cron) {
+        Set<String> nodes = new HashSet<>();
+        for (Pod pod : pods) {
+            if (!cron || !new PodFacts(pod).ended()) {
+                nodes.add(requireNonNullElse(pod.getSpec().getNodeName(), ""));
+            }
+        }
+        return nodes.size() == 1 ? nodes.iterator().next() : "";
     }
 
-    private Observation.Missed missed(WorkloadKey key, WorkloadMark mark, RunHistory history) {
+    private Observation.Missed findMissed(WorkloadKey key, WorkloadMark mark, RunHistory history) {
         long time = seconds(store.records().lastMissed(key));
         boolean current = !history.schedule().missed().isEmpty();
         TimeRange unknown = desired.possiblyMissed(key).orElse(null);
@@ -132,7 +144,7 @@ public final class WorkloadObserver {
         return new Observation.Missed(time, current, "", "");
     }
 
-    private static Health health(WorkloadStatus status, List<Pod> pods) {
+    private static Health classifyHealth(WorkloadStatus status, List<Pod> pods) {
         if (status.phase() == Phase.Suspended || status.phase() == Phase.Stopping) {
             return Health.SUSPENDED;
         }
@@ -145,7 +157,8 @@ public final class WorkloadObserver {
         if (status.condition(Condition.FAILOVER_BLOCKED).isPresent()) {
             return Health.FAILOVER_BLOCKED;
         }
-        return switch (status.condition(Condition.HEALTHY).map(Condition::reason).orElse("")) {
+        String reason = status.condition(Condition.HEALTHY).map(Condition::reason).orElse("");
+        return switch (reason) {
             case "InactiveCluster" -> Health.SUSPENDED;
             case "WaitingForGroup" -> Health.WAITING_FOR_GROUP;
             case "RunOverdue", "NodeLost" -> Health.RUN_STUCK;
@@ -157,44 +170,64 @@ public final class WorkloadObserver {
         };
     }
 
-    private static String cause(WorkloadStatus status) {
-        String cause = status.condition(Condition.FAILOVER_BLOCKED).or(() -> status.condition(Condition.HEALTHY))
-                .map(condition -> condition.message().isEmpty() ? condition.reason() : condition.message())
-                .orElse(status.phase().name());
+    private static String describeCause(WorkloadStatus status) {
+        Condition condition = status.condition(Condition.FAILOVER_BLOCKED).orElse(null);
+        if (condition == null) {
+            condition = status.condition(Condition.HEALTHY).orElse(null);
+        }
+        String cause = status.phase().name();
+        if (condition != null) {
+            cause = condition.message().isEmpty() ? condition.reason() : condition.message();
+        }
         if (status.lastError().contains(cause)) {
             return status.lastError();
         }
         return cause.contains(status.lastError()) ? cause : cause + "; " + status.lastError();
     }
 
-    private static Observation.Crashes crashes(List<Pod> pods, RunHistory history, Function<Attempt, String> logs) {
+    private static Observation.Crashes findCrashes(List<Pod> pods, RunHistory history, Function<Attempt, String> logs) {
         RunHistory.Exit exit = history.lastExit();
         if (history.failures().count() > 0) {
             return new Observation.Crashes(List.of(seconds(history.failures().time())), history.failures().count(),
                     exit.message(), exit::log);
         }
-        List<Attempt> failed = pods.stream().flatMap(pod -> Attempts.of(pod, Optional.empty()).stream())
-                .filter(attempt -> attempt.result() == RunResult.Failed)
-                .sorted(Comparator.comparingLong(attempt -> seconds(attempt.finishedAt()))).toList();
+        List<Attempt> failed = new ArrayList<>();
+        for (Pod pod : pods) {
+            failed.addAll(Attempts.of(pod, Optional.empty()));
+        }
+        failed.removeIf(attempt -> attempt.result() != RunResult.Failed);
         if (failed.isEmpty()) {
             return Observation.Crashes.NONE;
         }
+        failed.sort(Comparator.comparingLong(attempt -> seconds(attempt.finishedAt())));
+        List<Long> times = failed.stream().map(attempt -> seconds(attempt.finishedAt())).toList();
         Attempt last = failed.getLast();
-        return new Observation.Crashes(failed.stream().map(attempt -> seconds(attempt.finishedAt())).toList(), 0,
-                last.message(), () -> exit.id().equals(last.id()) ? exit.log() : logs.apply(last));
+        Supplier<String> output = () -> exit.id().equals(last.id()) ? exit.log() : logs.apply(last);
+        return new Observation.Crashes(times, 0, last.message(), output);
     }
 
-    private static RecordedRun withOutput(RecordedRun run, Function<Attempt, String> logs) {
-        return run.withAttempts(run.attempts().reversed().stream().limit(1)
-                .map(attempt -> attempt.withOutput(logs.apply(attempt))).toList());
+    private static List<RecordedRun> addOutputToNewRuns(List<RecordedRun> runs, WorkloadMark mark,
+            Function<Attempt, String> logs) {
+        return runs.stream().map(run -> mark.runs().isNew(run) ? keepLastAttemptWithOutput(run, logs) : run).toList();
+    }
+
+    private static RecordedRun keepLastAttemptWithOutput(RecordedRun run, Function<Attempt, String> logs) {
+        if (run.attempts().isEmpty()) {
+            return run.withAttempts(List.of());
+        }
+        Attempt last = run.attempts().getLast();
+        return run.withAttempts(List.of(last.withOutput(logs.apply(last))));
     }
 
     private String readLog(List<Pod> pods, Attempt attempt) {
-        return pods.stream().filter(pod -> pod.getMetadata().getName().equals(attempt.pod())).findFirst().map(pod -> {
-            try (LogTail tail = new LogTail(store.reader().client(), pod, attempt)) {
-                return tail.finish();
+        for (Pod pod : pods) {
+            if (pod.getMetadata().getName().equals(attempt.pod())) {
+                try (LogTail tail = new LogTail(store.reader().client(), pod, attempt)) {
+                    return tail.finish();
+                }
             }
-        }).orElse("");
+        }
+        return "";
     }
 
     private static long seconds(String time) {

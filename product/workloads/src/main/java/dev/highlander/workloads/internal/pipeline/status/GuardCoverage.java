@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,13 +47,14 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
     public static GuardCoverage of(Snapshot snapshot, String holder) {
         Optional<HasMetadata> main = snapshot.main();
         List<Pod> pods = snapshot.observed().pods().stream().filter(snapshot.scope()::owns).toList();
-        Optional<Rendering> rendering = main.flatMap(_ -> snapshot.rendering());
-        boolean replacesLostPod = rendering.map(Rendering::spec).orElse(null) instanceof ProcessSpec process
+        Optional<Rendering> rendering = main.isPresent() ? snapshot.rendering() : Optional.empty();
+        boolean replacesLostPod = rendering.isPresent() && rendering.get().spec() instanceof ProcessSpec process
                 && process.nodeLossPolicy() == NodeLossPolicy.REPLACE;
-        return of(pods, main, holder, rendering.map(Rendering::guardWarnings).orElse(List.of()),
-                () -> rendering.map(it -> it.plain().getFirst().object()),
-                "`highlander restart` replaces the pods with ones that have the current guard")
-                .withStorageWarning(snapshot.tracked().guard(), replacesLostPod);
+        List<String> specWarnings = rendering.isPresent() ? rendering.get().guardWarnings() : List.of();
+        Supplier<Optional<HasMetadata>> declared = () -> rendering.map(it -> it.plain().getFirst().object());
+        GuardCoverage coverage = of(pods, main, holder, specWarnings, declared,
+                "`highlander restart` replaces the pods with ones that have the current guard");
+        return coverage.withStorageWarning(snapshot.tracked().guard(), replacesLostPod);
     }
 
     /** Of an injected workload. */
@@ -60,8 +63,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
     }
 
     public GuardCoverage withWarning(Optional<String> warning) {
-        return new GuardCoverage(guarded, passive, unguarded,
-                Stream.concat(warnings.stream(), warning.stream()).toList(), placement);
+        return new GuardCoverage(guarded, passive, unguarded, appendToWarnings(warning), placement);
     }
 
     /** Adds the warning about unfenced volumes, unless a blocked failover names them already. */
@@ -69,7 +71,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         Optional<String> takesOver = Optional.empty();
         if (replacesLostPod) {
             takesOver = Optional.of("under `nodeLossPolicy: replace` a new pod");
-        } else if (placement.filter(standby -> !standby.sameNode()).isPresent()) {
+        } else if (placement.isPresent() && !placement.get().sameNode()) {
             takesOver = Optional.of("a standby");
         }
         if (!report.storage().isUnfenced() || (report.waitsForUnfencedVolume() && takesOver.isEmpty())) {
@@ -80,19 +82,23 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
 
     /** A status with this coverage. */
     public GuardStatus addTo(GuardStatus status) {
-        return status.withContainers(guarded, passive, unguarded,
-                Stream.concat(warnings.stream(), placement.flatMap(StandbyPlacement::warning).stream()).toList());
+        Optional<String> placementWarning = placement.flatMap(StandbyPlacement::warning);
+        return status.withContainers(guarded, passive, unguarded, appendToWarnings(placementWarning));
     }
 
     /** The same, with the condition {@link Condition#NODE_REDUNDANT} if there is a standby. It does not affect health: a cluster may have one node. */
     public WorkloadStatus addTo(WorkloadStatus workload, WorkloadStatus previous, Instant now) {
         WorkloadStatus status = workload.with(addTo(workload.guard()));
-        return placement.map(where -> {
-            Reason reason = where.sameNode() ? Reason.SameNode : Reason.OtherNode;
-            return status.withCondition(Condition.of(Condition.NODE_REDUNDANT, !where.sameNode(), reason.name(),
-                    where.warning().orElse(""), status.observedGeneration(), previous.conditions(),
-                    now.truncatedTo(ChronoUnit.SECONDS).toString()));
-        }).orElse(status);
+        if (placement.isEmpty()) {
+            return status;
+        }
+        boolean redundant = !placement.get().sameNode();
+        Reason reason = redundant ? Reason.OtherNode : Reason.SameNode;
+        String message = placement.get().warning().orElse("");
+        String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
+        Condition condition = Condition.of(Condition.NODE_REDUNDANT, redundant, reason.name(), message,
+                status.observedGeneration(), previous.conditions(), time);
+        return status.withCondition(condition);
     }
 
     /** The warnings that a status does not have yet. */
@@ -100,44 +106,86 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         return warnings.stream().filter(warning -> !previous.warnings().contains(warning)).toList();
     }
 
+    private List<String> appendToWarnings(Optional<String> warning) {
+        return Stream.concat(warnings.stream(), warning.stream()).toList();
+    }
+
     /** {@code declared} supplies the object as its author wrote it, without the containers of webhooks. */
-    private static GuardCoverage of(List<Pod> all, Optional<HasMetadata> object, String holder, List<String> ofSpec,
-            Supplier<Optional<HasMetadata>> declared, String upgradeRemedy) {
-        List<Pod> pods = all.stream().filter(pod -> GuardedPod.isGuarded(pod.getSpec()) && !new PodFacts(pod).ended())
-                .sorted(Comparator.comparing(pod -> pod.getMetadata().getName())).toList();
-        List<PodTemplateSpec> templates = Stream
-                .<HasMetadata>concat(pods.stream(), object.filter(_ -> pods.isEmpty()).stream())
-                .flatMap(each -> PodTemplates.of(each).stream()).filter(pod -> GuardedPod.isGuarded(pod.getSpec()))
-                .toList();
-        List<String> unguarded = names(templates, PodContainers::unguarded);
-        List<String> warnings = new ArrayList<>(ofSpec);
-        List<String> leftOut = names(
-                templates.stream().filter(pod -> GateVersion.guardsOnlyMain(pod.getSpec())).toList(),
-                PodContainers::unguarded).stream().filter(name -> hasContainer(declared.get(), name)).toList();
+    private static GuardCoverage of(List<Pod> all, Optional<HasMetadata> object, String holder,
+            List<String> specWarnings, Supplier<Optional<HasMetadata>> declared, String upgradeRemedy) {
+        List<Pod> pods = new ArrayList<>(all);
+        pods.removeIf(pod -> !GuardedPod.isGuarded(pod.getSpec()) || new PodFacts(pod).ended());
+        pods.sort(Comparator.comparing(pod -> pod.getMetadata().getName()));
+        List<PodTemplateSpec> templates = findGuardedTemplates(pods, object);
+        List<String> warnings = new ArrayList<>(specWarnings);
+        List<String> leftOut = findLeftOutByEarlierGuard(templates, declared);
         if (!leftOut.isEmpty()) {
             warnings.add("the guard of an earlier version covers only the main container, not "
                     + String.join(", ", leftOut) + "; " + upgradeRemedy);
         }
-        List<String> writers = pods.isEmpty()
-                ? names(templates, PodContainers::unguardedWriters)
-                : pods.stream().flatMap(pod -> UnguardedWriters.of(pod).stream()).distinct().sorted().toList();
+        List<String> writers = findUnguardedWriters(pods, templates);
         if (!writers.isEmpty()) {
             warnings.add(UnguardedWriters.warning(writers));
         }
         warnings.addAll(InitFailures.warnings(pods));
-        return new GuardCoverage(without(names(templates, PodContainers::guarded), unguarded),
-                without(names(templates, PodContainers::passive), unguarded), unguarded, List.copyOf(warnings),
-                StandbyPlacement.of(pods, holder));
+        List<String> unguarded = collectNames(templates, PodContainers::unguarded);
+        List<String> guarded = without(collectNames(templates, PodContainers::guarded), unguarded);
+        List<String> passive = without(collectNames(templates, PodContainers::passive), unguarded);
+        return new GuardCoverage(guarded, passive, unguarded, List.copyOf(warnings), StandbyPlacement.of(pods, holder));
+    }
+
+    /** Those of the pods, or that of the object while there is no pod. */
+    private static List<PodTemplateSpec> findGuardedTemplates(List<Pod> pods, Optional<HasMetadata> object) {
+        List<HasMetadata> sources = new ArrayList<>(pods);
+        if (pods.isEmpty()) {
+            object.ifPresent(sources::add);
+        }
+        List<PodTemplateSpec> templates = new ArrayList<>();
+        for (HasMetadata source : sources) {
+            PodTemplateSpec template = PodTemplates.of(source).orElse(null);
+            if (template != null && GuardedPod.isGuarded(template.getSpec())) {
+                templates.add(template);
+            }
+        }
+        return templates;
+    }
+
+    private static List<String> findLeftOutByEarlierGuard(List<PodTemplateSpec> templates,
+            Supplier<Optional<HasMetadata>> declared) {
+        List<PodTemplateSpec> outdated = new ArrayList<>(templates);
+        outdated.removeIf(template -> !GateVersion.guardsOnlyMain(template.getSpec()));
+        List<String> unguarded = collectNames(outdated, PodContainers::unguarded);
+        return unguarded.stream().filter(name -> hasContainer(declared.get(), name)).toList();
+    }
+
+    private static List<String> findUnguardedWriters(List<Pod> pods, List<PodTemplateSpec> templates) {
+        if (pods.isEmpty()) {
+            return collectNames(templates, PodContainers::unguardedWriters);
+        }
+        Set<String> names = new TreeSet<>();
+        for (Pod pod : pods) {
+            names.addAll(UnguardedWriters.of(pod));
+        }
+        return List.copyOf(names);
     }
 
     private static boolean hasContainer(Optional<HasMetadata> object, String name) {
-        return object.flatMap(PodTemplates::of).stream().flatMap(pod -> PodContainers.all(pod.getSpec()))
-                .anyMatch(container -> name.equals(container.getName()));
+        Optional<PodTemplateSpec> template = object.flatMap(PodTemplates::of);
+        if (template.isEmpty()) {
+            return false;
+        }
+        return PodContainers.all(template.get().getSpec()).anyMatch(container -> name.equals(container.getName()));
     }
 
-    private static List<String> names(List<PodTemplateSpec> pods, Function<PodContainers, List<String>> part) {
-        return pods.stream().flatMap(pod -> part.apply(PodContainers.of(pod.getMetadata(), pod.getSpec())).stream())
-                .distinct().sorted().toList();
+    /** Sorted, and without duplicates. */
+    private static List<String> collectNames(List<PodTemplateSpec> templates,
+            Function<PodContainers, List<String>> group) {
+        Set<String> names = new TreeSet<>();
+        for (PodTemplateSpec template : templates) {
+            PodContainers containers = PodContainers.of(template.getMetadata(), template.getSpec());
+            names.addAll(group.apply(containers));
+        }
+        return List.copyOf(names);
     }
 
     private static List<String> without(List<String> names, List<String> others) {

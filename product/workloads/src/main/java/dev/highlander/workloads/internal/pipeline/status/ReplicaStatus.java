@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.ServiceSpec;
+import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.schema.Spans;
@@ -20,6 +21,7 @@ import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -33,14 +35,17 @@ public final class ReplicaStatus {
     private ReplicaStatus() {}
 
     public static WorkloadStatus of(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
-        boolean suspended = snapshot.rendering().filter(rendering -> rendering.spec().template().suspend()).isPresent();
-        Optional<Duration> exceeded = readinessTimeout(snapshot)
-                .filter(timeout -> snapshot.tracked().notReadyFor().compareTo(timeout) >= 0);
-        return snapshot.main()
-                .map(main -> of(main, snapshot.observed().pods(), snapshot.observed().podError(), suspended, exceeded))
-                .orElse(ObjectStatus.MISSING)
-                .status(snapshot, plan,
-                        fault.or(() -> snapshot.main().flatMap(main -> startFailure(main, snapshot.observed()))));
+        HasMetadata main = snapshot.main().orElse(null);
+        if (main == null) {
+            return ObjectStatus.MISSING.status(snapshot, plan, fault);
+        }
+        Optional<Rendering> rendering = snapshot.rendering();
+        boolean suspended = rendering.isPresent() && rendering.get().spec().template().suspend();
+        Duration notReadyFor = snapshot.tracked().notReadyFor();
+        Optional<Duration> exceeded = readinessTimeout(snapshot).filter(timeout -> notReadyFor.compareTo(timeout) >= 0);
+        Snapshot.Observed observed = snapshot.observed();
+        ObjectStatus status = of(main, observed.pods(), observed.podError(), suspended, exceeded);
+        return status.status(snapshot, plan, fault.or(() -> findStartFailure(main, observed)));
     }
 
     /** What a Deployment or StatefulSet shows; {@code exceededTimeout} is its readiness timeout if that has passed. */
@@ -48,21 +53,30 @@ public final class ReplicaStatus {
             Optional<Duration> exceededTimeout) {
         Progress progress = Progress.of(main).orElseThrow();
         List<PodFacts> facts = pods.stream().map(PodFacts::new).toList();
-        String error = Optional.of(ObjectStatus.podError(pods, errorOf)).filter(text -> !text.isEmpty())
-                .orElseGet(() -> replicaFailure(main));
-        return new ObjectStatus(
-                progress.wanted() == 0
-                        ? scaledToZero(progress, facts, suspended)
-                        : rollout(progress, facts, error, exceededTimeout),
-                Figures.ofReplicas(facts.stream().mapToInt(PodFacts::restartsInPlace).sum(), progress.pods(),
-                        progress.ready(), progress.selector()));
+        String error = ObjectStatus.podError(pods, errorOf);
+        if (error.isEmpty()) {
+            error = findReplicaFailure(main);
+        }
+        Finding finding = progress.wanted() == 0
+                ? diagnoseScaledToZero(progress, facts, suspended)
+                : diagnoseRollout(progress, facts, error, exceededTimeout);
+        int restarts = facts.stream().mapToInt(PodFacts::restartsInPlace).sum();
+        Figures figures = Figures.ofReplicas(restarts, progress.pods(), progress.ready(), progress.selector());
+        return new ObjectStatus(finding, figures);
     }
 
     /** When the readiness timeout passes, which causes no event. */
     public static Optional<Duration> untilStalled(Snapshot snapshot) {
-        return readinessTimeout(snapshot)
-                .filter(_ -> snapshot.main().flatMap(Progress::of).filter(progress -> !progress.complete()).isPresent())
-                .map(timeout -> timeout.minus(snapshot.tracked().notReadyFor())).filter(Duration::isPositive);
+        Optional<Duration> timeout = readinessTimeout(snapshot);
+        if (timeout.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Progress> progress = snapshot.main().flatMap(Progress::of);
+        if (progress.isEmpty() || progress.get().complete()) {
+            return Optional.empty();
+        }
+        Duration remaining = timeout.get().minus(snapshot.tracked().notReadyFor());
+        return remaining.isPositive() ? Optional.of(remaining) : Optional.empty();
     }
 
     /** The replica counts under the console's names. */
@@ -80,21 +94,20 @@ public final class ReplicaStatus {
         return details;
     }
 
-    private static Finding scaledToZero(Progress progress, List<PodFacts> pods, boolean suspended) {
+    private static Finding diagnoseScaledToZero(Progress progress, List<PodFacts> pods, boolean suspended) {
         boolean active = pods.stream().anyMatch(PodFacts::running);
         boolean stopped = progress.seen() && pods.stream().allMatch(PodFacts::ended);
-        return new Finding(stopped ? Phase.Suspended : Phase.Stopping,
-                (suspended ? Reason.Suspended : Reason.NoReplicas).name(),
-                stopped ? "" : "its pods end", active,
-                active, stopped, "", Optional.empty());
+        Phase phase = stopped ? Phase.Suspended : Phase.Stopping;
+        Reason reason = suspended ? Reason.Suspended : Reason.NoReplicas;
+        String message = stopped ? "" : "its pods end";
+        return new Finding(phase, reason.name(), message, active, active, stopped, "", Optional.empty());
     }
 
-    private static Finding rollout(Progress progress, List<PodFacts> pods, String error,
+    private static Finding diagnoseRollout(Progress progress, List<PodFacts> pods, String error,
             Optional<Duration> exceededTimeout) {
         // The counts of a Deployment or StatefulSet lag behind its pods, and may include terminating ones.
-        long ready = pods.isEmpty()
-                ? progress.ready()
-                : Math.min(progress.ready(), pods.stream().filter(pod -> !pod.ending() && pod.running()).count());
+        long running = pods.stream().filter(pod -> !pod.ending() && pod.running()).count();
+        long ready = pods.isEmpty() ? progress.ready() : Math.min(progress.ready(), running);
         if (progress.complete() && ready == progress.wanted()) {
             return new Finding(Phase.Running, "Running", "", true, true, true, error, Optional.empty());
         }
@@ -106,34 +119,54 @@ public final class ReplicaStatus {
                     "not ready within " + Spans.format(exceededTimeout.get()) + ": " + message, active, false,
                     false, error.isEmpty() ? count : error, Optional.empty());
         }
-        Phase phase = pods.stream().anyMatch(pod -> pod.waitingFor().endsWith("BackOff"))
-                ? Phase.BackingOff
-                : !progress.seen() || progress.upToDate() < progress.pods() ? Phase.Replacing : Phase.Pending;
+        Phase phase = Phase.Pending;
+        if (pods.stream().anyMatch(pod -> pod.waitingFor().endsWith("BackOff"))) {
+            phase = Phase.BackingOff;
+        } else if (!progress.seen() || progress.upToDate() < progress.pods()) {
+            phase = Phase.Replacing;
+        }
         return new Finding(phase, phase.name(), message, active, false, false, error, Optional.empty());
     }
 
     private static Optional<Duration> readinessTimeout(Snapshot snapshot) {
-        return snapshot.rendering().map(Rendering::spec)
-                .map(spec -> spec instanceof ServiceSpec service
-                        ? service.readinessTimeout()
-                        : ((PersistentSpec) spec).readinessTimeout());
+        if (snapshot.rendering().isEmpty()) {
+            return Optional.empty();
+        }
+        WorkloadSpec spec = snapshot.rendering().get().spec();
+        if (spec instanceof ServiceSpec service) {
+            return Optional.of(service.readinessTimeout());
+        }
+        return Optional.of(((PersistentSpec) spec).readinessTimeout());
     }
 
-    private static Optional<Fault> startFailure(HasMetadata main, Snapshot.Observed observed) {
-        return observed.pods().stream().map(PodFacts::new)
-                .filter(pod -> pod.phase().equals("Pending") && !pod.ending() && pod.lastError().isEmpty()
-                        && !GuardedPod.isAtGate(pod.pod()))
-                .flatMap(pod -> observed.warning().apply(pod.pod()).stream()).findFirst()
-                .or(() -> Progress.of(main).filter(progress -> observed.pods().size() < progress.wanted())
-                        .flatMap(_ -> observed.warning().apply(main)));
+    /** The warning event of a pod that is pending without an error, or else that of the object if it lacks pods. */
+    private static Optional<Fault> findStartFailure(HasMetadata main, Snapshot.Observed observed) {
+        for (Pod pod : observed.pods()) {
+            Optional<Fault> warning = isPendingWithoutError(pod) ? observed.warning().apply(pod) : Optional.empty();
+            if (warning.isPresent()) {
+                return warning;
+            }
+        }
+        Optional<Progress> progress = Progress.of(main);
+        boolean lacksPods = progress.isPresent() && observed.pods().size() < progress.get().wanted();
+        return lacksPods ? observed.warning().apply(main) : Optional.empty();
     }
 
-    private static String replicaFailure(HasMetadata main) {
-        return main instanceof Deployment deployment && deployment.getStatus() != null
-                ? deployment.getStatus().getConditions().stream()
-                        .filter(condition -> "ReplicaFailure".equals(condition.getType())
-                                && "True".equals(condition.getStatus()))
-                        .map(condition -> requireNonNullElse(condition.getMessage(), "")).findFirst().orElse("")
-                : "";
+    private static boolean isPendingWithoutError(Pod pod) {
+        PodFacts facts = new PodFacts(pod);
+        return facts.phase().equals("Pending") && !facts.ending() && facts.lastError().isEmpty()
+                && !GuardedPod.isAtGate(pod);
+    }
+
+    private static String findReplicaFailure(HasMetadata main) {
+        if (!(main instanceof Deployment deployment) || deployment.getStatus() == null) {
+            return "";
+        }
+        for (DeploymentCondition condition : deployment.getStatus().getConditions()) {
+            if ("ReplicaFailure".equals(condition.getType()) && "True".equals(condition.getStatus())) {
+                return requireNonNullElse(condition.getMessage(), "");
+            }
+        }
+        return "";
     }
 }

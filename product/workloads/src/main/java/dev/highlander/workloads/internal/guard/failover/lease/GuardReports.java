@@ -13,11 +13,16 @@ import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Derives what the Leases of a workload say. The leader, a standby and the CLI differ only in how they get their snapshot. Pure. */
 public final class GuardReports {
@@ -37,37 +42,65 @@ public final class GuardReports {
      * @param previous keeps the epoch, the lost nodes and a completion while there is no pod
      */
     public static GuardReport of(GuardSnapshot snapshot, Optional<Fault> blocked, GuardReport previous) {
-        List<ObservedLease> leases = snapshot.leases();
-        if (leases.isEmpty()) {
-            return previous.isGuarded() || snapshot.target().injected().isPresent()
-                    ? new GuardReport(new GuardStatus("", previous.status().epoch(), 0, "", "", 0), true,
-                            previous.lostNodes(),
-                            previous.completion(), Optional.empty(), Optional.empty(), Optional.empty(),
-                            PodStorage.NONE,
-                            previous.failover()
-                                    .filter(last -> last.phase() == FailoverPhase.Expired
-                                            || last.phase() == FailoverPhase.PodRemoved)
-                                    .map(_ -> waiting(FailoverPhase.PodRemoved)))
-                    : GuardReport.NONE;
+        if (snapshot.leases().isEmpty()) {
+            boolean guarded = previous.isGuarded() || snapshot.target().injected().isPresent();
+            return guarded ? reportWithoutLeases(previous) : GuardReport.NONE;
         }
-        List<LeaseView> views = leases.stream().map(ObservedLease::view).toList();
-        return new GuardReport(status(snapshot, views), views.stream().anyMatch(view -> view.liveHolder().isEmpty()),
-                views.stream().flatMap(view -> view.loss().stream())
-                        .filter(loss -> !loss.node().isEmpty() && loss.isRecent(snapshot.now()))
-                        .map(LeaseView.Loss::node).collect(Collectors.toSet()),
-                views.stream().flatMap(view -> view.completion().stream()).findFirst().or(previous::completion),
-                snapshot.fault().or(() -> fault(snapshot)), blocked, snapshot.directPause(), unfencedStorage(snapshot),
-                failover(snapshot, blocked));
+        List<LeaseView> views = snapshot.leases().stream().map(ObservedLease::view).toList();
+        GuardStatus status = deriveStatus(snapshot, views);
+        boolean vacant = views.stream().anyMatch(view -> view.liveHolder().isEmpty());
+        Set<String> lostNodes = findLostNodes(views, snapshot.now());
+        Optional<GuardReport.Completion> completion = findCompletion(views).or(previous::completion);
+        Optional<Fault> fault = snapshot.fault().or(() -> findFault(snapshot));
+        return new GuardReport(status, vacant, lostNodes, completion, fault, blocked, snapshot.directPause(),
+                findUnfencedStorage(snapshot), findFailover(snapshot, blocked));
     }
 
     /** A stored status, corrected if this controller vouches for the holder. No status can be written then. */
     public static GuardStatus withVouching(GuardStatus stored, GuardSnapshot watched) {
-        return Protection.addTo(stored, watched.leases().stream()
-                .filter(lease -> lease.view().state() == LeaseView.State.VOUCHED)
-                .flatMap(lease -> Protection.of(lease).stream()).toList());
+        List<Protection> protections = new ArrayList<>();
+        for (ObservedLease lease : watched.leases()) {
+            if (lease.view().state() == LeaseView.State.VOUCHED) {
+                Protection.of(lease).ifPresent(protections::add);
+            }
+        }
+        return Protection.addTo(stored, protections);
     }
 
-    private static Optional<GuardReport.Failover> failover(GuardSnapshot snapshot, Optional<Fault> blocked) {
+    private static GuardReport reportWithoutLeases(GuardReport previous) {
+        GuardStatus status = new GuardStatus("", previous.status().epoch(), 0, "", "", 0);
+        FailoverPhase phase = previous.failover().map(GuardReport.Failover::phase).orElse(null);
+        Optional<GuardReport.Failover> failover = Optional.empty();
+        if (phase == FailoverPhase.Expired || phase == FailoverPhase.PodRemoved) {
+            failover = Optional.of(waitingIn(FailoverPhase.PodRemoved));
+        }
+        return new GuardReport(status, true, previous.lostNodes(), previous.completion(), Optional.empty(),
+                Optional.empty(), Optional.empty(), PodStorage.NONE, failover);
+    }
+
+    private static Set<String> findLostNodes(List<LeaseView> views, Instant now) {
+        Set<String> nodes = new HashSet<>();
+        for (LeaseView view : views) {
+            LeaseView.Loss loss = view.loss().orElse(null);
+            if (loss != null && !loss.node().isEmpty() && loss.isRecent(now)) {
+                nodes.add(loss.node());
+            }
+        }
+        return nodes;
+    }
+
+    private static Optional<GuardReport.Completion> findCompletion(List<LeaseView> views) {
+        for (LeaseView view : views) {
+            Optional<GuardReport.Completion> completion = view.completion();
+            if (completion.isPresent()) {
+                return completion;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Of the failovers in progress, the one in the earliest phase. */
+    private static Optional<GuardReport.Failover> findFailover(GuardSnapshot snapshot, Optional<Fault> blocked) {
         List<GuardReport.Failover> failovers = new ArrayList<>();
         for (ObservedLease lease : snapshot.leases()) {
             LeaseView view = lease.view();
@@ -81,43 +114,87 @@ public final class GuardReports {
             Optional<String> obstacle = view.state() == LeaseView.State.AWAITING_WITNESSES
                     ? Protection.of(lease).map(Protection::message)
                     : blocked.map(Fault::message);
-            failovers.add(obstacle.map(message -> new GuardReport.Failover(phase, message)).orElse(waiting(phase)));
+            failovers.add(obstacle.isPresent() ? new GuardReport.Failover(phase, obstacle.get()) : waitingIn(phase));
         }
         return failovers.stream().min(Comparator.comparing(GuardReport.Failover::phase));
     }
 
-    private static GuardReport.Failover waiting(FailoverPhase phase) {
+    private static GuardReport.Failover waitingIn(FailoverPhase phase) {
         return new GuardReport.Failover(phase, "waits for " + phase.waitsFor());
     }
 
-    private static PodStorage unfencedStorage(GuardSnapshot snapshot) {
-        return snapshot.target().pods().stream().filter(Volumes::areMountedBy)
-                .sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
-                .map(pod -> snapshot.volumes().storage().getOrDefault(pod.getMetadata().getUid(), PodStorage.NONE))
-                .filter(PodStorage::isUnfenced).findFirst().orElse(PodStorage.NONE);
+    private static PodStorage findUnfencedStorage(GuardSnapshot snapshot) {
+        List<Pod> pods = new ArrayList<>(snapshot.target().pods());
+        pods.removeIf(pod -> !Volumes.areMountedBy(pod));
+        pods.sort(Comparator.comparing(pod -> pod.getMetadata().getName()));
+        for (Pod pod : pods) {
+            PodStorage storage = snapshot.volumes().storage().getOrDefault(pod.getMetadata().getUid(), PodStorage.NONE);
+            if (storage.isUnfenced()) {
+                return storage;
+            }
+        }
+        return PodStorage.NONE;
     }
 
-    private static GuardStatus status(GuardSnapshot snapshot, List<LeaseView> views) {
-        GuardTarget target = snapshot.target();
-        Optional<LeaseView.Handover> failover = views.stream().flatMap(view -> view.handover().stream())
-                .filter(handover -> isFailover(target, handover))
-                .max(Comparator.comparing(handover -> Timestamps.orEpoch(handover.time())));
-        List<String> outdated = snapshot.leases().stream().flatMap(lease -> lease.pods().stream())
-                .filter(GateVersion::isBash)
-                .map(pod -> pod.getMetadata().getName()).sorted().toList();
-        GuardStatus status = new GuardStatus(
-                views.stream().flatMap(view -> view.liveHolder().stream()).map(LeaseView.Holder::pod)
-                        .collect(Collectors.joining(",")),
-                views.stream().mapToLong(view -> view.record().epoch()).max().orElse(0),
-                snapshot.leases().stream().mapToInt(lease -> lease.standbys().size()).sum(),
-                failover.map(LeaseView.Handover::time).orElse(""), failover.map(last -> last.cause().text()).orElse(""),
-                failover.map(last -> last.gap().toMillis()).orElse(0L), outdated,
-                outdated.isEmpty() ? "" : remedy(target));
-        return Protection.addTo(Recovery.of(snapshot).stream()
-                .filter(recovery -> failover.equals(Optional.of(recovery.failover()))).findFirst()
-                .flatMap(Recovery::recorded)
-                .map(outage -> status.withOutage(Durations.readable(outage), outage.toMillis())).orElse(status),
-                snapshot.leases().stream().flatMap(lease -> Protection.of(lease).stream()).toList());
+    private static GuardStatus deriveStatus(GuardSnapshot snapshot, List<LeaseView> views) {
+        List<String> holders = new ArrayList<>();
+        List<Protection> protections = new ArrayList<>();
+        int standbys = 0;
+        for (ObservedLease lease : snapshot.leases()) {
+            lease.view().liveHolder().ifPresent(holder -> holders.add(holder.pod()));
+            Protection.of(lease).ifPresent(protections::add);
+            standbys += lease.standbys().size();
+        }
+        long epoch = views.stream().mapToLong(view -> view.record().epoch()).max().orElse(0);
+        List<String> outdated = findOutdatedPods(snapshot);
+        String remedy = outdated.isEmpty() ? "" : remedy(snapshot.target());
+        LeaseView.Handover failover = findLastFailover(snapshot.target(), views);
+        String time = failover == null ? "" : failover.time();
+        String cause = failover == null ? "" : failover.cause().text();
+        long gapMillis = failover == null ? 0 : failover.gap().toMillis();
+        GuardStatus status = new GuardStatus(String.join(",", holders), epoch, standbys, time, cause, gapMillis,
+                outdated, remedy);
+        Optional<Duration> outage = failover == null ? Optional.empty() : findRecordedOutage(snapshot, failover);
+        if (outage.isPresent()) {
+            status = status.withOutage(Durations.readable(outage.get()), outage.get().toMillis());
+        }
+        return Protection.addTo(status, protections);
+    }
+
+    private static List<String> findOutdatedPods(GuardSnapshot snapshot) {
+        List<String> names = new ArrayList<>();
+        for (ObservedLease lease : snapshot.leases()) {
+            for (Pod pod : lease.pods()) {
+                if (GateVersion.isBash(pod)) {
+                    names.add(pod.getMetadata().getName());
+                }
+            }
+        }
+        Collections.sort(names);
+        return List.copyOf(names);
+    }
+
+    private static LeaseView.@Nullable Handover findLastFailover(GuardTarget target, List<LeaseView> views) {
+        LeaseView.Handover last = null;
+        for (LeaseView view : views) {
+            LeaseView.Handover handover = view.handover().orElse(null);
+            if (handover == null || !isFailover(target, handover)) {
+                continue;
+            }
+            if (last == null || Timestamps.orEpoch(handover.time()).isAfter(Timestamps.orEpoch(last.time()))) {
+                last = handover;
+            }
+        }
+        return last;
+    }
+
+    private static Optional<Duration> findRecordedOutage(GuardSnapshot snapshot, LeaseView.Handover failover) {
+        for (Recovery recovery : Recovery.of(snapshot)) {
+            if (failover.equals(recovery.failover())) {
+                return recovery.recorded();
+            }
+        }
+        return Optional.empty();
     }
 
     static boolean isFailover(GuardTarget target, LeaseView.Handover handover) {
@@ -134,22 +211,46 @@ public final class GuardReports {
     }
 
     /** Why the workload is of no use although its pods run. */
-    private static Optional<Fault> fault(GuardSnapshot snapshot) {
-        List<ObservedLease> leases = snapshot.leases();
-        return leases.stream().flatMap(lease -> UnguardedWriters.fault(lease.pods(), lease.view().record()).stream())
-                .findFirst()
-                .or(() -> leases.stream().flatMap(lease -> lease.pods().stream()).filter(GuardedPod::isAtGate)
-                        .findFirst()
-                        .filter(_ -> !snapshot.egressPolicies().isEmpty())
-                        .map(pod -> Reason.EgressRestricted.fault("NetworkPolicy "
-                                + String.join(", ", snapshot.egressPolicies())
-                                + " restricts the egress of pod " + pod.getMetadata().getName()
-                                + ". The guard's agent must reach the API server: allow the pod's egress to the endpoints of the"
-                                + " Service default/kubernetes")))
-                .or(() -> leases.stream().filter(lease -> lease.view().liveHolder().isPresent())
-                        .flatMap(lease -> lease.holderPod().stream()).filter(GuardReports::lacksTraffic).findFirst()
-                        .map(pod -> Reason.HolderNotReady.fault("pod " + pod.getMetadata().getName()
-                                + " holds the lease, and gets no traffic until its program is ready")));
+    private static Optional<Fault> findFault(GuardSnapshot snapshot) {
+        for (ObservedLease lease : snapshot.leases()) {
+            Optional<Fault> unguardedWriter = UnguardedWriters.fault(lease.pods(), lease.view().record());
+            if (unguardedWriter.isPresent()) {
+                return unguardedWriter;
+            }
+        }
+        return findRestrictedEgress(snapshot).or(() -> findUnreadyHolder(snapshot));
+    }
+
+    private static Optional<Fault> findRestrictedEgress(GuardSnapshot snapshot) {
+        if (snapshot.egressPolicies().isEmpty()) {
+            return Optional.empty();
+        }
+        for (ObservedLease lease : snapshot.leases()) {
+            for (Pod pod : lease.pods()) {
+                if (GuardedPod.isAtGate(pod)) {
+                    String message = "NetworkPolicy " + String.join(", ", snapshot.egressPolicies())
+                            + " restricts the egress of pod " + pod.getMetadata().getName()
+                            + ". The guard's agent must reach the API server: allow the pod's egress to the endpoints of the"
+                            + " Service default/kubernetes";
+                    return Optional.of(Reason.EgressRestricted.fault(message));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Fault> findUnreadyHolder(GuardSnapshot snapshot) {
+        for (ObservedLease lease : snapshot.leases()) {
+            if (lease.view().liveHolder().isEmpty()) {
+                continue;
+            }
+            Pod holder = lease.holderPod().orElse(null);
+            if (holder != null && lacksTraffic(holder)) {
+                return Optional.of(Reason.HolderNotReady.fault("pod " + holder.getMetadata().getName()
+                        + " holds the lease, and gets no traffic until its program is ready"));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Such a pod was ready as a standby, and stays so until its probe has failed several times. */

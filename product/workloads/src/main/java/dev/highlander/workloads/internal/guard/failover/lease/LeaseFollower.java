@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows one Lease as a taker does, for one term. Not thread-safe.
@@ -45,7 +46,7 @@ public final class LeaseFollower {
     private final Takeover takeover;
     private long recoveredAt;
     private OptionalLong failingSince = OptionalLong.empty();
-    private Optional<OutOfService> outOfService = Optional.empty();
+    private @Nullable OutOfService outOfService;
 
     /** A view, and when to take the next. */
     public record Reading(LeaseView view, Duration pollAfter) {}
@@ -83,33 +84,47 @@ public final class LeaseFollower {
 
     /** For how long the node of a holder that has not renewed since has been known to be out of service, by a taint that is newer than its claim. */
     public Duration outOfServiceFor(LeaseView view, List<Pod> pods, Nodes nodes) {
-        outOfService = outOfService.filter(known -> view.holder().equals(Optional.of(known.holder))
-                && nodes.named(known.holder.node())
-                        .filter(node -> node.node().isPresent() && node.outOfService().isEmpty())
-                        .isEmpty())
-                .or(() -> view.holder().filter(holder -> nodes.named(holder.node()).flatMap(NodeView::outOfService)
-                        .filter(taint -> isNewer(taint, holder, pods)).isPresent())
-                        .map(holder -> new OutOfService(holder, time.nanos())));
-        return outOfService.map(known -> time.since(known.since)).orElse(Duration.ZERO);
+        LeaseView.Holder holder = view.holder().orElse(null);
+        if (outOfService != null && (!outOfService.holder.equals(holder) || isInService(outOfService.holder, nodes))) {
+            outOfService = null;
+        }
+        if (outOfService == null && holder != null) {
+            Optional<Taint> taint = nodes.named(holder.node()).flatMap(NodeView::outOfService);
+            if (taint.isPresent() && isNewer(taint.get(), holder, pods)) {
+                outOfService = new OutOfService(holder, time.nanos());
+            }
+        }
+        return outOfService == null ? Duration.ZERO : time.since(outOfService.since);
+    }
+
+    /** Whether the holder's Node exists, and has no out-of-service taint. */
+    private static boolean isInService(LeaseView.Holder holder, Nodes nodes) {
+        NodeView view = nodes.named(holder.node()).orElse(null);
+        return view != null && view.node().isPresent() && view.outOfService().isEmpty();
     }
 
     /** {@code kubectl taint} writes no time. But a taint that evicts the pod cannot have been there when it got the lease. */
     private static boolean isNewer(Taint taint, LeaseView.Holder holder, List<Pod> pods) {
-        return Timestamps.parse(taint.getTimeAdded()).map(added -> added.isAfter(holder.acquired())).orElseGet(
-                () -> "NoExecute".equals(taint.getEffect())
-                        && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint)));
+        Optional<Instant> added = Timestamps.parse(taint.getTimeAdded());
+        if (added.isPresent()) {
+            return added.get().isAfter(holder.acquired());
+        }
+        return "NoExecute".equals(taint.getEffect()) && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint));
     }
 
     private Reading follow(Duration duration, Instant now) throws IOException {
+        LeaseWatch.Seen latest = watch.latest(qualifiedName).orElse(null);
+        LeaseWatch.Seen trusted = null;
+        Duration poll = Timings.leasePoll(duration);
         // A lower epoch than before means that the watch is behind a direct read.
-        Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName)
-                .filter(seen -> seen.record().epoch() >= observer.highestEpoch());
-        Optional<Duration> trusted = watched.map(seen -> trustedFor(seen, duration)).filter(Duration::isPositive);
-        if (trusted.isEmpty()) {
-            watched = Optional.empty();
+        if (latest != null && latest.record().epoch() >= observer.highestEpoch()) {
+            Duration remainingTrust = trustedFor(latest, duration);
+            if (remainingTrust.isPositive()) {
+                trusted = latest;
+                poll = remainingTrust;
+            }
         }
-        Duration poll = trusted.orElseGet(() -> Timings.leasePoll(duration));
-        Optional<LeaseRecord> found = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : object.read();
+        Optional<LeaseRecord> found = trusted != null ? Optional.of(trusted.record()) : object.read();
         // The holder could not renew either. Its run may have completed meanwhile, which only its agent and its kubelet know.
         if (failingSince.isPresent()
                 && time.since(failingSince.getAsLong()).compareTo(Timings.lastThird(duration)) >= 0) {
@@ -118,28 +133,33 @@ public final class LeaseFollower {
         }
         failingSince = OptionalLong.empty();
         if (found.isEmpty()) {
-            return new Reading(new LeaseView(State.MISSING,
-                    takeover.placeholder(observer.placeholder(duration, now), marker), Obstacle.NONE), poll);
+            LeaseRecord placeholder = takeover.placeholder(observer.placeholder(duration, now), marker);
+            return new Reading(new LeaseView(State.MISSING, placeholder, Obstacle.NONE), poll);
         }
         LeaseRecord record = found.get();
         LeaseRecord shortened = takeover.observe(record);
-        Optional<Long> changedAt = watched.map(LeaseWatch.Seen::at).or(() -> unchangedSince(record));
+        OptionalLong changedAt = trusted != null ? OptionalLong.of(trusted.at()) : unchangedSince(record);
         Duration left = changedAt.isPresent()
-                ? observer.observe(shortened, duration, changedAt.get())
+                ? observer.observe(shortened, duration, changedAt.getAsLong())
                 : observer.observe(shortened, duration);
-        Optional<LeaseRecord> released = watch.released(qualifiedName, record, now)
-                .filter(_ -> takeover.isCurrent(record));
-        if (released.isPresent()) {
+        Optional<LeaseRecord> released = watch.released(qualifiedName, record, now);
+        if (released.isPresent() && takeover.isCurrent(record)) {
             return new Reading(new LeaseView(State.RELEASED, released.get(), Obstacle.NONE), poll);
         }
         return judge(record, left, duration, poll, now);
     }
 
     /** If the watch has delivered the very version that was just read: when it did, or the end of a later outage. */
-    private Optional<Long> unchangedSince(LeaseRecord record) {
-        return watch.latest(qualifiedName).filter(seen -> seen.record().version().equals(record.version())
-                && seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
-                .map(seen -> seen.at() - recoveredAt > 0 ? seen.at() : recoveredAt);
+    private OptionalLong unchangedSince(LeaseRecord record) {
+        LeaseWatch.Seen seen = watch.latest(qualifiedName).orElse(null);
+        if (seen == null || !seen.record().version().equals(record.version()) || !hasSameRenewal(seen, record)) {
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(seen.at() - recoveredAt > 0 ? seen.at() : recoveredAt);
+    }
+
+    private static boolean hasSameRenewal(LeaseWatch.Seen seen, LeaseRecord record) {
+        return seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED));
     }
 
     /** For how much longer the watch's version can stand for a read. */
@@ -151,24 +171,33 @@ public final class LeaseFollower {
         Optional<Duration> silence = watch.silence(qualifiedName, seen.record(), sinceWrite);
         boolean asksWitnesses = takeover.obstacle() == Obstacle.VOUCHED
                 || (silence.isEmpty() && sinceWrite.compareTo(duration) < 0);
-        return silence.map(Timings.trust(duration)::minus).filter(Duration::isPositive)
-                .orElse(asksWitnesses ? Timings.witnessPoll(duration) : Duration.ZERO);
+        if (silence.isPresent()) {
+            Duration remaining = Timings.trust(duration).minus(silence.get());
+            if (remaining.isPositive()) {
+                return remaining;
+            }
+        }
+        return asksWitnesses ? Timings.witnessPoll(duration) : Duration.ZERO;
     }
 
     /** {@code unwritten} is how much longer the record must stay unchanged before its witnesses may be asked. */
     private Reading judge(LeaseRecord record, Duration unwritten, Duration duration, Duration poll, Instant now)
             throws IOException {
-        Duration sinceWrite = watch.latest(qualifiedName)
-                .filter(seen -> seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
-                .map(seen -> time.since(seen.at())).orElseGet(takeover::unchangedFor);
+        Duration sinceWrite = timeSinceWrite(record);
         boolean missedWrite = WatchedLeases.hasMissedWrite(record, sinceWrite);
         Optional<Duration> silence = watch.silence(qualifiedName, record, sinceWrite);
-        Duration left = silence.map(LeaseView.durationOf(record)::minus).filter(heard -> heard.compareTo(unwritten) > 0)
-                .orElse(unwritten);
+        Duration leaseDuration = LeaseView.durationOf(record);
+        Duration left = unwritten;
+        if (silence.isPresent()) {
+            Duration leftByHeartbeat = leaseDuration.minus(silence.get());
+            if (leftByHeartbeat.compareTo(unwritten) > 0) {
+                left = leftByHeartbeat;
+            }
+        }
         boolean asked = left.isZero() && !record.isFree();
         if (asked && takeover.remaining(record, marker, duration).isZero()) {
-            return new Reading(new LeaseView(State.EXPIRED,
-                    silence.map(now::minus).map(record::lastHeardAt).orElse(record), Obstacle.NONE), poll);
+            LeaseRecord expired = silence.isPresent() ? record.lastHeardAt(now.minus(silence.get())) : record;
+            return new Reading(new LeaseView(State.EXPIRED, expired, Obstacle.NONE), poll);
         }
         Obstacle obstacle = asked || silence.isEmpty() ? takeover.obstacle() : Obstacle.NONE;
         Duration next = left.isPositive() && left.compareTo(poll) < 0 ? left : poll;
@@ -178,9 +207,16 @@ public final class LeaseFollower {
         }
         // Between two writes, only heartbeats that were heard and have stopped show silence.
         boolean presumedAlive = !missedWrite && (silence.isEmpty() || obstacle == Obstacle.VOUCHED);
-        return new Reading(
-                LeaseView.of(record, presumedAlive ? LeaseView.durationOf(record) : left, vouched && missedWrite),
-                next);
+        LeaseView view = LeaseView.of(record, presumedAlive ? leaseDuration : left, vouched && missedWrite);
+        return new Reading(view, next);
     }
 
+    /** By the watch if it has delivered the record's renewal, or else by this follower's own reads. */
+    private Duration timeSinceWrite(LeaseRecord record) {
+        LeaseWatch.Seen seen = watch.latest(qualifiedName).orElse(null);
+        if (seen != null && hasSameRenewal(seen, record)) {
+            return time.since(seen.at());
+        }
+        return takeover.unchangedFor();
+    }
 }

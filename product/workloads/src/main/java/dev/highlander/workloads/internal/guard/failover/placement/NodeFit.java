@@ -10,22 +10,30 @@ import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.internal.guard.storage.PodVolume;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
+import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.VolumeNodeAffinity;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +42,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeFit {
     private static final List<String> RESOURCES = List.of("cpu", "memory", "pods");
+    private static final String INTEGER = "-?[0-9]{1,18}";
 
     private NodeFit() {}
 
     /** Whether the scheduler has found no node for a pod. */
     public static boolean isUnschedulable(Pod pod) {
-        return pod.getSpec().getNodeName() == null && pod.getStatus() != null && pod.getStatus().getConditions()
-                .stream().anyMatch(condition -> "Unschedulable".equals(condition.getReason()));
+        if (pod.getSpec().getNodeName() != null || pod.getStatus() == null) {
+            return false;
+        }
+        List<PodCondition> conditions = pod.getStatus().getConditions();
+        return conditions.stream().anyMatch(condition -> "Unschedulable".equals(condition.getReason()));
     }
 
     /** Why none of the nodes, other than its own, could take a pod; empty if one could. Asks for the pods of one node after another until one has room. */
@@ -52,18 +64,27 @@ public final class NodeFit {
         }
         List<Node> reaching = accepting.stream().filter(node -> reachesAll(node, storage)).toList();
         if (reaching.isEmpty()) {
-            return Optional.of("no other node can mount " + storage.volumes().stream().map(ClassifiedVolume::volume)
-                    .filter(volume -> volume.bound().map(bound -> bound.getSpec().getNodeAffinity()).isPresent())
-                    .map(PodVolume::subject).collect(Collectors.joining(" and ")));
+            return Optional.of("no other node can mount " + describeVolumesWithNodeAffinity(storage));
         }
         for (Node node : reaching) {
-            List<Pod> others = podsOn.apply(node.getMetadata().getName()).stream()
-                    .filter(other -> !new PodFacts(other).ended()).toList();
-            if (hasRoom(node, others, pod) && suitsNeighbours(others, pod)) {
+            List<Pod> others = new ArrayList<>(podsOn.apply(node.getMetadata().getName()));
+            others.removeIf(other -> new PodFacts(other).ended());
+            if (hasRoom(node, others, pod) && satisfiesPodAffinity(others, pod) && !conflictsWithAny(others, pod)) {
                 return Optional.empty();
             }
         }
         return Optional.of("no other node has room for the pod beside its own pods");
+    }
+
+    private static String describeVolumesWithNodeAffinity(PodStorage storage) {
+        List<String> subjects = new ArrayList<>();
+        for (ClassifiedVolume classified : storage.volumes()) {
+            PodVolume volume = classified.volume();
+            if (volume.bound().isPresent() && volume.bound().get().getSpec().getNodeAffinity() != null) {
+                subjects.add(volume.subject());
+            }
+        }
+        return String.join(" and ", subjects);
     }
 
     /** The nodes, other than its own, that {@link #accepts accept} a pod. */
@@ -80,37 +101,68 @@ public final class NodeFit {
             return false;
         }
         PodSpec spec = pod.getSpec();
-        return node.getMetadata().getLabels().entrySet().containsAll(spec.getNodeSelector().entrySet())
-                && view.taints().stream()
-                        .allMatch(taint -> "PreferNoSchedule".equals(taint.getEffect()) || tolerates(pod, taint))
-                && matches(node, Optional.ofNullable(spec.getAffinity()).map(Affinity::getNodeAffinity)
-                        .map(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution()));
+        if (!node.getMetadata().getLabels().entrySet().containsAll(spec.getNodeSelector().entrySet())) {
+            return false;
+        }
+        for (Taint taint : view.taints()) {
+            if (!"PreferNoSchedule".equals(taint.getEffect()) && !tolerates(pod, taint)) {
+                return false;
+            }
+        }
+        Affinity affinity = spec.getAffinity();
+        if (affinity == null || affinity.getNodeAffinity() == null) {
+            return true;
+        }
+        return matchesSelector(node, affinity.getNodeAffinity().getRequiredDuringSchedulingIgnoredDuringExecution());
     }
 
     private static boolean hasRoom(Node node, List<Pod> others, Pod pod) {
-        return node.getStatus().getAllocatable().entrySet().stream()
-                .filter(resource -> RESOURCES.contains(resource.getKey()))
-                .allMatch(resource -> Stream.concat(Stream.of(pod), others.stream())
-                        .map(each -> reserved(each, resource.getKey())).reduce(BigDecimal.ZERO, BigDecimal::add)
-                        .compareTo(resource.getValue().getNumericalAmount()) <= 0);
+        for (Map.Entry<String, Quantity> allocatable : node.getStatus().getAllocatable().entrySet()) {
+            String resource = allocatable.getKey();
+            if (!RESOURCES.contains(resource)) {
+                continue;
+            }
+            BigDecimal needed = reserved(pod, resource);
+            for (Pod other : others) {
+                needed = needed.add(reserved(other, resource));
+            }
+            if (needed.compareTo(allocatable.getValue().getNumericalAmount()) > 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static BigDecimal reserved(Pod pod, String resource) {
         if (SharedAgent.isUsedBy(pod.getSpec())) {
-            return PodUsage.of(new PodBuilder(pod).editSpec().withInitContainers(List.of()).endSpec().build(),
-                    resource);
+            Pod withoutInit = new PodBuilder(pod).editSpec().withInitContainers(List.of()).endSpec().build();
+            return PodUsage.of(withoutInit, resource);
         }
         return PodUsage.of(pod, resource);
     }
 
-    /** Whether a node's pods satisfy the affinity of one like this, and conflict with it neither by anti-affinity nor by a host port. */
-    private static boolean suitsNeighbours(List<Pod> others, Pod pod) {
-        return Optional.ofNullable(pod.getSpec().getAffinity()).map(Affinity::getPodAffinity).stream()
-                .flatMap(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
-                .allMatch(term -> Stream.concat(Stream.of(pod), others.stream())
-                        .anyMatch(other -> selects(term, pod, other)))
-                && others.stream().noneMatch(other -> repels(pod, other) || repels(other, pod)
-                        || !Collections.disjoint(hostPorts(pod), hostPorts(other)));
+    /** Whether each required affinity term of a pod selects the pod itself or one of a node's pods. */
+    private static boolean satisfiesPodAffinity(List<Pod> others, Pod pod) {
+        Affinity affinity = pod.getSpec().getAffinity();
+        if (affinity == null || affinity.getPodAffinity() == null) {
+            return true;
+        }
+        for (PodAffinityTerm term : affinity.getPodAffinity().getRequiredDuringSchedulingIgnoredDuringExecution()) {
+            if (!selects(term, pod, pod) && others.stream().noneMatch(other -> selects(term, pod, other))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether one of a node's pods conflicts with a pod by anti-affinity or by a host port. */
+    private static boolean conflictsWithAny(List<Pod> others, Pod pod) {
+        for (Pod other : others) {
+            if (repels(pod, other) || repels(other, pod) || !Collections.disjoint(hostPorts(pod), hostPorts(other))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the node affinities of all of a pod's volumes allow a node. */
@@ -120,24 +172,31 @@ public final class NodeFit {
 
     /** Whether a volume's node affinity allows a node. */
     public static boolean reaches(Node node, PersistentVolume volume) {
-        return matches(node,
-                Optional.ofNullable(volume.getSpec().getNodeAffinity()).map(affinity -> affinity.getRequired()));
+        VolumeNodeAffinity affinity = volume.getSpec().getNodeAffinity();
+        return affinity == null || matchesSelector(node, affinity.getRequired());
     }
 
     public static boolean tolerates(Pod pod, Taint taint) {
-        return pod
-                .getSpec().getTolerations().stream().anyMatch(
-                        toleration -> isEmptyOr(toleration.getEffect(), taint.getEffect())
-                                && isEmptyOr(toleration.getKey(), taint.getKey())
-                                && ("Exists".equals(toleration.getOperator())
-                                        || requireNonNullElse(toleration.getValue(), "")
-                                                .equals(requireNonNullElse(taint.getValue(), ""))));
+        String taintValue = requireNonNullElse(taint.getValue(), "");
+        for (Toleration toleration : pod.getSpec().getTolerations()) {
+            boolean effectMatches = isEmptyOr(toleration.getEffect(), taint.getEffect());
+            boolean keyMatches = isEmptyOr(toleration.getKey(), taint.getKey());
+            boolean valueMatches = "Exists".equals(toleration.getOperator())
+                    || requireNonNullElse(toleration.getValue(), "").equals(taintValue);
+            if (effectMatches && keyMatches && valueMatches) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean repels(Pod pod, Pod other) {
-        return Optional.ofNullable(pod.getSpec().getAffinity()).map(Affinity::getPodAntiAffinity).stream()
-                .flatMap(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
-                .anyMatch(term -> selects(term, pod, other));
+        Affinity affinity = pod.getSpec().getAffinity();
+        if (affinity == null || affinity.getPodAntiAffinity() == null) {
+            return false;
+        }
+        List<PodAffinityTerm> terms = affinity.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution();
+        return terms.stream().anyMatch(term -> selects(term, pod, other));
     }
 
     /** A namespace selector is taken to select all. */
@@ -151,25 +210,36 @@ public final class NodeFit {
     }
 
     private static List<String> hostPorts(Pod pod) {
-        return PodContainers.all(pod.getSpec()).flatMap(container -> container.getPorts().stream())
-                .filter(port -> requireNonNullElse(port.getHostPort(), 0) > 0)
-                .map(port -> port.getHostPort() + "/" + requireNonNullElse(port.getProtocol(), "TCP")).toList();
+        List<String> ports = new ArrayList<>();
+        for (Container container : PodContainers.all(pod.getSpec()).toList()) {
+            for (ContainerPort port : container.getPorts()) {
+                if (requireNonNullElse(port.getHostPort(), 0) > 0) {
+                    ports.add(port.getHostPort() + "/" + requireNonNullElse(port.getProtocol(), "TCP"));
+                }
+            }
+        }
+        return ports;
     }
 
     private static boolean isEmptyOr(@Nullable String text, String expected) {
         return text == null || text.isEmpty() || text.equals(expected);
     }
 
-    private static boolean matches(Node node, Optional<NodeSelector> selector) {
-        return selector.map(required -> required.getNodeSelectorTerms().stream()
-                .anyMatch(term -> term.getMatchExpressions().stream()
-                        .allMatch(rule -> matches(rule, node.getMetadata().getLabels().get(rule.getKey())))
-                        && term.getMatchFields().stream()
-                                .allMatch(rule -> matches(rule, node.getMetadata().getName()))))
-                .orElse(true);
+    private static boolean matchesSelector(Node node, @Nullable NodeSelector selector) {
+        return selector == null || selector.getNodeSelectorTerms().stream().anyMatch(term -> matchesTerm(node, term));
     }
 
-    private static boolean matches(NodeSelectorRequirement rule, @Nullable String value) {
+    private static boolean matchesTerm(Node node, NodeSelectorTerm term) {
+        ObjectMeta metadata = node.getMetadata();
+        for (NodeSelectorRequirement rule : term.getMatchExpressions()) {
+            if (!matchesRule(rule, metadata.getLabels().get(rule.getKey()))) {
+                return false;
+            }
+        }
+        return term.getMatchFields().stream().allMatch(rule -> matchesRule(rule, metadata.getName()));
+    }
+
+    private static boolean matchesRule(NodeSelectorRequirement rule, @Nullable String value) {
         return switch (rule.getOperator()) {
             case "In" -> value != null && rule.getValues().contains(value);
             case "NotIn" -> value == null || !rule.getValues().contains(value);
@@ -182,7 +252,6 @@ public final class NodeFit {
     }
 
     private static boolean isBelow(String one, String other) {
-        return Stream.of(one, other).allMatch(text -> text.matches("-?[0-9]{1,18}"))
-                && Long.parseLong(one) < Long.parseLong(other);
+        return one.matches(INTEGER) && other.matches(INTEGER) && Long.parseLong(one) < Long.parseLong(other);
     }
 }

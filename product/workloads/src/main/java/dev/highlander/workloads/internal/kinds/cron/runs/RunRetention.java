@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.pipeline.apply.LogTail;
 import dev.highlander.workloads.report.Timestamps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Decides what a cron job's history keeps. Pure. */
 final class RunRetention {
@@ -42,24 +42,39 @@ final class RunRetention {
     /** Adds runs to a history, or updates them there. Output that is stored stays. Oldest first. */
     static List<RecordedRun> merge(List<RecordedRun> stored, Collection<RecordedRun> current) {
         Map<String, String> outputs = new HashMap<>();
-        stored.stream().flatMap(run -> run.attempts().stream()).filter(attempt -> !attempt.output().isEmpty())
-                .forEach(attempt -> outputs.put(attempt.id(), attempt.output()));
+        for (Attempt attempt : listAttempts(stored)) {
+            if (!attempt.output().isEmpty()) {
+                outputs.put(attempt.id(), attempt.output());
+            }
+        }
+        List<RecordedRun> versions = new ArrayList<>(stored);
+        versions.addAll(current);
         Map<String, RecordedRun> runs = new LinkedHashMap<>();
-        // A time that is backfilled again can reuse the name of a Job that is gone.
-        Stream.concat(stored.stream(), current.stream()).forEach(run -> runs.merge(run.name() + run.startedAt(), run,
-                (old, next) -> old.result().hasEnded()
-                        && (!next.result().hasEnded() || next.attempts().size() < old.attempts().size()) ? old : next));
-        return runs.values().stream().map(run -> Map.entry(Timestamps.orEpoch(run.startedAt()), run))
-                .sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue)
-                .map(run -> map(run,
-                        attempt -> attempt.withOutput(outputs.getOrDefault(attempt.id(), attempt.output()))))
-                .toList();
+        for (RecordedRun run : versions) {
+            // A time that is backfilled again can reuse the name of a Job that is gone.
+            runs.merge(run.name() + run.startedAt(), run, RunRetention::chooseVersion);
+        }
+        // Each time is parsed once, not in every comparison.
+        List<Map.Entry<Instant, RecordedRun>> byStart = new ArrayList<>();
+        for (RecordedRun run : runs.values()) {
+            RecordedRun withOutput = map(run,
+                    attempt -> attempt.withOutput(outputs.getOrDefault(attempt.id(), attempt.output())));
+            byStart.add(Map.entry(Timestamps.orEpoch(run.startedAt()), withOutput));
+        }
+        byStart.sort(Map.Entry.comparingByKey());
+        return byStart.stream().map(Map.Entry::getValue).toList();
+    }
+
+    /** The later version of a run, unless the run had ended and that version knows less of it. */
+    private static RecordedRun chooseVersion(RecordedRun old, RecordedRun next) {
+        boolean nextKnowsLess = !next.result().hasEnded() || next.attempts().size() < old.attempts().size();
+        return old.result().hasEnded() && nextKnowsLess ? old : next;
     }
 
     /** The last runs, and any older one whose outcome or output an investigation needs. */
     static List<RecordedRun> retain(List<RecordedRun> all) {
-        List<RecordedRun> notable = notable(all);
-        Set<String> withOutput = withOutput(all, latestResults(all));
+        List<RecordedRun> notable = findNotable(all);
+        Set<String> withOutput = chooseAttemptsWithOutput(all, findLatestResults(all));
         List<RecordedRun> kept = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             RecordedRun run = map(all.get(i),
@@ -74,16 +89,17 @@ final class RunRetention {
     /** What is {@linkplain #retain retained}, cut to the size of one record. The oldest runs lose their details first. */
     static List<RecordedRun> trim(List<RecordedRun> all) {
         List<RecordedRun> runs = new ArrayList<>(retain(all));
-        long outputs = runs.stream().flatMap(run -> run.attempts().stream())
-                .filter(attempt -> !attempt.output().isEmpty()).count();
+        long outputs = listAttempts(runs).stream().filter(attempt -> !attempt.output().isEmpty()).count();
         long share = Math.min(MAX_OUTPUT_BYTES, ALL_OUTPUT_BYTES / Math.max(1, outputs));
         runs.replaceAll(run -> map(run, attempt -> attempt.withOutput(fit(attempt.output(), share))));
         int size = bytes(runs);
         for (int i = 0; i < runs.size() && size > MAX_BYTES; i++) {
-            RecordedRun brief = brief(runs.get(i));
-            size += bytes(brief) - bytes(runs.set(i, brief));
+            RecordedRun full = runs.get(i);
+            RecordedRun brief = abridge(full);
+            runs.set(i, brief);
+            size += bytes(brief) - bytes(full);
         }
-        List<RecordedRun> notable = notable(runs);
+        List<RecordedRun> notable = findNotable(runs);
         List<RecordedRun> kept = new ArrayList<>();
         for (RecordedRun run : runs) {
             if (size > MAX_BYTES && !notable.contains(run) && !hasOutput(run)) {
@@ -99,13 +115,23 @@ final class RunRetention {
         return run.withAttempts(run.attempts().stream().map(change).toList());
     }
 
+    private static List<Attempt> listAttempts(List<RecordedRun> runs) {
+        List<Attempt> attempts = new ArrayList<>();
+        for (RecordedRun run : runs) {
+            attempts.addAll(run.attempts());
+        }
+        return attempts;
+    }
+
     /** The runs that stay, however many others follow them. */
-    private static List<RecordedRun> notable(List<RecordedRun> runs) {
-        return Stream.concat(latestResults(runs).stream(), longestSuccesses(runs).stream()).toList();
+    private static List<RecordedRun> findNotable(List<RecordedRun> runs) {
+        List<RecordedRun> notable = new ArrayList<>(findLatestResults(runs));
+        notable.addAll(findLongestSuccesses(runs));
+        return notable;
     }
 
     /** The longest success of each recent week, which tells a usual long run from an overdue one. */
-    private static Collection<RecordedRun> longestSuccesses(List<RecordedRun> runs) {
+    private static Collection<RecordedRun> findLongestSuccesses(List<RecordedRun> runs) {
         Map<Long, RecordedRun> byWeek = new HashMap<>();
         for (RecordedRun run : runs) {
             if (run.result() == RunResult.Succeeded && duration(run).compareTo(LONG_SUCCESS) >= 0
@@ -126,21 +152,21 @@ final class RunRetention {
     }
 
     /** The last success and the last failed runs. */
-    private static List<RecordedRun> latestResults(List<RecordedRun> runs) {
+    private static List<RecordedRun> findLatestResults(List<RecordedRun> runs) {
         List<RecordedRun> notable = new ArrayList<>(last(FAILURES, runs, run -> run.result().isFailure()));
         notable.addAll(last(1, runs, run -> run.result() == RunResult.Succeeded));
         return notable;
     }
 
     /** The ids of the last successful attempt, of the last ones that ended otherwise, and of the last one of each notable run. */
-    private static Set<String> withOutput(List<RecordedRun> runs, List<RecordedRun> notable) {
-        List<Attempt> ended = runs.stream().flatMap(run -> run.attempts().stream())
-                .filter(attempt -> attempt.result().hasEnded()).toList();
-        List<Attempt> chosen = new ArrayList<>(last(1, ended, attempt -> attempt.result() == RunResult.Succeeded));
+    private static Set<String> chooseAttemptsWithOutput(List<RecordedRun> runs, List<RecordedRun> notable) {
+        List<Attempt> ended = listAttempts(runs);
+        ended.removeIf(attempt -> !attempt.result().hasEnded());
+        Predicate<Attempt> succeeded = attempt -> attempt.result() == RunResult.Succeeded;
+        List<Attempt> chosen = new ArrayList<>(last(1, ended, succeeded));
         // For notifyOnOutput: a silent success may follow before the notifier has looked.
-        chosen.addAll(
-                last(1, ended, attempt -> attempt.result() == RunResult.Succeeded && LogTail.mayHavePrinted(attempt)));
-        chosen.addAll(last(FAILURES, ended, attempt -> attempt.result() != RunResult.Succeeded));
+        chosen.addAll(last(1, ended, succeeded.and(LogTail::mayHavePrinted)));
+        chosen.addAll(last(FAILURES, ended, succeeded.negate()));
         for (RecordedRun run : notable) {
             chosen.addAll(last(1, run.attempts(), attempt -> attempt.result() == run.result()));
         }
@@ -156,12 +182,16 @@ final class RunRetention {
     }
 
     /** With short messages, and without the attempts before the first that has output. Parameters stay with output. */
-    private static RecordedRun brief(RecordedRun run) {
+    private static RecordedRun abridge(RecordedRun run) {
+        List<Attempt> attempts = new ArrayList<>();
+        for (Attempt attempt : run.attempts()) {
+            if (!attempts.isEmpty() || !attempt.output().isEmpty()) {
+                attempts.add(attempt.with(attempt.result(), attempt.cause(), shorten(attempt.message())));
+            }
+        }
         return run.with(run.result(), shorten(run.message()), run.finishedAt())
                 .withParameters(hasOutput(run) ? run.parameters() : Map.of())
-                .withAttempts(run.attempts().stream().dropWhile(attempt -> attempt.output().isEmpty())
-                        .map(attempt -> attempt.with(attempt.result(), attempt.cause(), shorten(attempt.message())))
-                        .toList());
+                .withAttempts(List.copyOf(attempts));
     }
 
     private static String shorten(String message) {
@@ -181,7 +211,7 @@ final class RunRetention {
     /** As Kubernetes stores it, which escapes HTML's characters in JSON. */
     static int bytes(Object value) {
         String json = JSON.valueToTree(value).toString();
-        return json.getBytes(StandardCharsets.UTF_8).length + 5 * (int) json.chars()
-                .filter(c -> c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029).count();
+        long escaped = json.chars().filter(c -> c == '<' || c == '>' || c == '&' || c == 0x2028 || c == 0x2029).count();
+        return json.getBytes(StandardCharsets.UTF_8).length + 5 * (int) escaped;
     }
 }
