@@ -2,8 +2,6 @@ package dev.highlander.sharding.worker;
 
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.reconcile.Backoff;
-import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
@@ -13,27 +11,21 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a worker's tasks: concurrently, but one at a time per key, and only while the {@link Tenure} allows it. A failed
- * task is retried with backoff, and becomes a dead letter after its last attempt. Repeats and dead letters yield to new
- * work.
+ * Runs a worker's tasks: concurrently, but one at a time per key, and only while the {@link Tenure} allows it.
+ * {@link FairQueue} decides which key is next, {@link CrashIsolation} whether its task must run alone, and
+ * {@link Retries} what follows a failure.
  */
 final class TaskRunner implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TaskRunner.class);
     private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
     private static final int MAX_THREADS = 10_000;
-    /** From 100 ms to a minute, because an immediate retry of a command or HTTP call usually fails again. */
-    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), 2, Duration.ofMinutes(1), 0.2);
 
     private final Tenure tenure;
     private final Claims claims;
@@ -42,17 +34,11 @@ final class TaskRunner implements AutoCloseable {
     private final String shard;
     private final String leasePrefix;
     private final TimeSource time;
-    private final InstantSource clock;
     private final LoadMeter load;
     private final Optional<Batches> batches;
-    private final Controller<Key> controller;
-    private final Failures failures;
-    private final CrashJournal journal;
-    private final WaitingKeys waiting = new WaitingKeys();
-    /** When the backoff of each key between attempts ends, in monotonic nanoseconds. */
-    private final Map<Key, Long> retryAt = new ConcurrentHashMap<>();
-    /** A task takes one permit, and a suspect of a crash all of them. */
-    private final Semaphore isolation = new Semaphore(MAX_THREADS, true);
+    private final FairQueue queue;
+    private final CrashIsolation isolation;
+    private final Retries retries;
     private final ProcessedVersions marks = new ProcessedVersions();
     private final LongAdder processed = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -73,13 +59,10 @@ final class TaskRunner implements AutoCloseable {
         this.shard = shard;
         this.tenure = tenure;
         this.claims = claims;
-        this.failures = failures;
-        this.journal = journal;
         this.processor = Processors.isBuiltIn(processor) ? processor : new PlatformThreadProcessor(processor);
         this.processing = processing;
         this.leasePrefix = "shard.io/" + configUid + "/";
         this.time = time;
-        this.clock = clock;
         this.load = new LoadMeter(processing.concurrency(), time::nanos);
         this.batches = processing.batch() == 1
                 ? Optional.empty()
@@ -88,44 +71,25 @@ final class TaskRunner implements AutoCloseable {
         int threads = processing.batch() == 1
                 ? processing.concurrency()
                 : Math.min(MAX_THREADS, (processing.concurrency() + 1) * processing.batch());
-        this.controller = Controller.named("shard").<Key>reconciler(this::work).workers(threads)
-                .lowPriority(key -> !isNewWork(key)).time(time).build();
+        this.retries = new Retries(failures, processing, time, clock);
+        this.isolation = new CrashIsolation(failures, journal, processing, MAX_THREADS, clock);
+        this.queue = new FairQueue(this::work, threads, this::findObject, retries, time, clock);
     }
 
     /** Starts the worker threads. Keys may be offered before. */
     void start(KeySource keys) {
         source = Optional.of(keys);
-        controller.start();
+        queue.start();
     }
 
     /** Enqueues the key of an object that was created or changed. */
     void offer(Key key) {
-        waiting.offered(key, true, clock.millis());
-        controller.enqueue(key);
+        queue.offer(key);
     }
 
     /** Enqueues the key of an object that may have been processed or given up before. */
     void offerRepeat(Key key) {
-        waiting.offered(key, false, clock.millis());
-        controller.enqueue(key);
-    }
-
-    /** False also if no task would start, because such a turn would enlarge the share of repeats. */
-    private boolean isNewWork(Key key) {
-        GenericKubernetesResource object = source.map(keys -> keys.get(key)).orElse(null);
-        if (object == null || !waiting.hasChanged(key)) {
-            return false;
-        }
-        Failure failure = failures.get(key);
-        if (failure == null || !failure.appliesTo(object)) {
-            return true;
-        }
-        return !failure.dead() && !remainingBackoff(failure).isPositive();
-    }
-
-    private Duration remainingBackoff(Failure history) {
-        Long due = history.attempts() == 0 ? null : retryAt.get(history.key());
-        return due == null ? Duration.ZERO : Duration.ofNanos(due - time.nanos());
+        queue.offerRepeat(key);
     }
 
     /** Takes the tasks that may no longer start out of the batches that wait, so that their slots can move. */
@@ -133,32 +97,28 @@ final class TaskRunner implements AutoCloseable {
         batches.ifPresent(Batches::withdrawUnstarted);
     }
 
+    private @Nullable GenericKubernetesResource findObject(Key key) {
+        KeySource keys = source.orElse(null);
+        return keys == null ? null : keys.get(key);
+    }
+
     private Outcome work(Key key) throws InterruptedException {
-        long offers = waiting.offers(key);
-        boolean alone = mustRunAlone(key);
-        int permits = alone ? MAX_THREADS : 1;
-        if (!alone) {
-            isolation.acquire();
-        } else if (!isolation.tryAcquire(permits, processing.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+        long offers = queue.countOffers(key);
+        boolean alone = isolation.mustRunAlone(key);
+        if (!isolation.acquire(alone)) {
             // A task ignores its timeout. The others must not wait behind this one for ever.
             return Outcome.again(processing.timeout());
         }
         try {
             Outcome outcome = workIfOwned(key, alone);
-            Failure failure = failures.get(key);
-            if (outcome instanceof Outcome.Done || (failure != null && failure.dead())) {
-                waiting.settled(key, offers);
-                retryAt.remove(key);
+            if (retries.isDeadLetter(key) || outcome instanceof Outcome.Done) {
+                queue.settle(key, offers);
+                retries.clearBackoff(key);
             }
             return outcome;
         } finally {
-            isolation.release(permits);
+            isolation.release(alone);
         }
-    }
-
-    private boolean mustRunAlone(Key key) {
-        Failure failure = failures.get(key);
-        return failure != null && failure.suspected() && !failure.dead();
     }
 
     private Outcome workIfOwned(Key key, boolean alone) {
@@ -168,30 +128,24 @@ final class TaskRunner implements AutoCloseable {
             return skip(key, Outcome.done());
         }
         int slot = keys.slotOf(object);
-        Optional<Permit> asked = tenure.enter(slot);
-        if (asked.isEmpty()) {
+        Optional<Permit> granted = tenure.enter(slot);
+        if (granted.isEmpty()) {
             // If the slot has moved, the key is emitted again when it returns. If it is still assigned here, the lease
             // could not be renewed, so retry.
-            return skip(key, tenure.owned().contains(slot) ? Outcome.again(RECHECK_DELAY) : Outcome.done());
+            boolean stillAssigned = tenure.owned().contains(slot);
+            return skip(key, stillAssigned ? Outcome.again(RECHECK_DELAY) : Outcome.done());
         }
         boolean claimed = false;
         // Processed versions and failures move with their slot, so they are complete only under its permit.
-        try (Permit permit = asked.get()) {
+        try (Permit permit = granted.get()) {
             if (marks.isDone(object.getMetadata())) {
-                failures.remove(key);
+                retries.clearFailures(key);
                 return skip(key, Outcome.done());
             }
-            Failure known = failures.get(key);
-            Failure history = Failure.of(key, object, slot, known);
-            if (known != null && !known.equals(history)) {
-                failures.put(history);
-            }
-            if (history.dead() && untilRetry(history, object).map(Duration::isPositive).orElse(true)) {
-                return skip(key, atRetry(history, object));
-            }
-            Duration backoff = remainingBackoff(history);
-            if (backoff.isPositive()) {
-                return skip(key, Outcome.again(backoff));
+            Failure history = retries.refreshHistory(key, object, slot);
+            Optional<Outcome> postponed = retries.postponeIfNotDue(history, object);
+            if (postponed.isPresent()) {
+                return skip(key, postponed.get());
             }
             if (history.suspected() && !alone) {
                 return Outcome.again(Duration.ZERO);
@@ -200,9 +154,10 @@ final class TaskRunner implements AutoCloseable {
             if (!claimed) {
                 return Outcome.again(RECHECK_DELAY);
             }
-            return journal.records(history)
-                    ? recordedAttempt(key, object, permit, history)
-                    : attempt(key, object, permit, history);
+            if (isolation.needsJournal(history)) {
+                return attemptWithJournal(key, object, permit, history);
+            }
+            return attempt(key, object, permit, history);
         } finally {
             // After the permit, which clears an interrupt that would fail this request.
             if (claimed) {
@@ -213,41 +168,34 @@ final class TaskRunner implements AutoCloseable {
 
     /** Ends a turn that starts no task, and so does not count towards the share of repeats. */
     private Outcome skip(Key key, Outcome outcome) {
-        controller.passTurn(key);
+        queue.passTurn(key);
         return outcome;
     }
 
-    private Optional<Duration> untilRetry(Failure deadLetter, GenericKubernetesResource object) {
-        return deadLetter.retryDelay(object.getMetadata(), processing.resyncPeriod())
-                .map(delay -> delay.minusMillis(clock.millis() - deadLetter.atMillis()));
-    }
-
-    private Outcome atRetry(Failure deadLetter, GenericKubernetesResource object) {
-        return untilRetry(deadLetter, object).map(left -> Outcome.again(left.isPositive() ? left : Duration.ZERO))
-                .orElse(Outcome.done());
-    }
-
-    private Outcome recordedAttempt(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
+    private Outcome attemptWithJournal(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
         try {
-            journal.begin(key, history.crashed(processing.attempts(), clock.millis()), history.suspected());
+            isolation.recordStart(key, history);
             // The write may have outlasted the lease.
-            return tenure.admits(permit.slot()) ? attempt(key, object, permit, history) : Outcome.again(RECHECK_DELAY);
+            if (!tenure.admits(permit.slot())) {
+                return Outcome.again(RECHECK_DELAY);
+            }
+            return attempt(key, object, permit, history);
         } finally {
-            journal.end(key, history.suspected());
+            isolation.recordEnd(key, history);
         }
     }
 
     /** Makes one attempt to process an object. */
     private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
-        Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard,
-                history.attempts() + 1, processing.timeout());
+        LeaseName lease = LeaseName.of(leasePrefix + permit.slot());
+        Task task = new Task(object, lease, permit.epoch(), shard, history.attempts() + 1, processing.timeout());
         try {
             if (batches.isEmpty()) {
-                processAlone(task, permit);
+                processUnbatched(task, permit);
             } else if (!batches.get().process(task, () -> tenure.admits(permit.slot()))) {
                 return Outcome.again(RECHECK_DELAY);
             }
-            failures.remove(key);
+            retries.clearFailures(key);
             marks.done(object.getMetadata(), permit.slot());
             processed.increment();
             return Outcome.done();
@@ -257,58 +205,31 @@ final class TaskRunner implements AutoCloseable {
                 log.debug("key={} was interrupted by the end of the lease, which costs it no attempt", key.name(), e);
                 return Outcome.again(RECHECK_DELAY);
             }
-            return failed(object, history, e);
+            return retries.recordFailure(history, e, object, source.orElseThrow());
         }
     }
 
-    private void processAlone(Task task, Permit permit) throws Exception {
-        TimeSource.Cancellable late = time.after(processing.timeout(), permit::interrupt);
+    private void processUnbatched(Task task, Permit permit) throws Exception {
+        TimeSource.Cancellable timeout = time.after(processing.timeout(), permit::interrupt);
         load.add(1);
         try {
             processor.process(task);
         } finally {
             load.add(-1);
-            late.cancel();
+            timeout.cancel();
         }
-    }
-
-    private Outcome failed(GenericKubernetesResource object, Failure history, Throwable error) {
-        Failure failure = history.failed(describe(error), processing.attempts(), clock.millis());
-        if (failure.dead()) {
-            GenericKubernetesResource latest = source.orElseThrow().getLatest(failure.key());
-            failure = failure.seen(object.getMetadata(), (latest == null ? object : latest).getMetadata());
-        }
-        failures.put(failure);
-        log.debug("key={} attempt={} failed: {}", failure.name(), failure.attempts(), failure.reason());
-        if (!failure.dead()) {
-            Duration delay = BACKOFF.delay(failure.attempts(), ThreadLocalRandom.current().nextDouble());
-            retryAt.put(failure.key(), time.nanos() + delay.toNanos());
-            return Outcome.again(delay);
-        }
-        if (!history.dead()) {
-            log.warn("key={} is a dead letter after {} attempts: {}", failure.name(), failure.attempts(),
-                    failure.reason());
-        }
-        return atRetry(failure, object);
-    }
-
-    private String describe(Throwable error) {
-        if (error instanceof InterruptedException) {
-            return "took longer than " + processing.timeout().toMillis() + " ms";
-        }
-        return error.getMessage() == null || error instanceof Error ? error.toString() : error.getMessage();
     }
 
     /** See {@link Membership.Following#retry}. */
     int retry(String key) {
-        List<Key> retried = failures.retry(key);
+        List<Key> retried = retries.resetDeadLetters(key);
         retried.forEach(this::offerRepeat);
         return retried.size();
     }
 
     /** Returns the longest-waiting object in the given slots. */
     Optional<WaitingObject> oldestWaiting(SlotSet slots) {
-        return waiting.oldest(source.orElseThrow(), slots);
+        return queue.findOldest(source.orElseThrow(), slots);
     }
 
     /** Returns the fraction of the capacity used since the last call. */
@@ -317,7 +238,7 @@ final class TaskRunner implements AutoCloseable {
     }
 
     Counts counts() {
-        return new Counts(processed.sum(), failed.sum(), controller.metrics().ready());
+        return new Counts(processed.sum(), failed.sum(), queue.countReady());
     }
 
     ProcessedVersions marks() {
@@ -326,7 +247,7 @@ final class TaskRunner implements AutoCloseable {
 
     @Override
     public void close() {
-        controller.close();
+        queue.close();
         processor.close();
     }
 }
