@@ -21,11 +21,18 @@ final class ConfigEntry {
     record Referring(@Inline Identity identity,
             @Field(doc = "The custom resource that holds the spec.", presence = Field.Presence.REQUIRED) ResourceReference workloadCRDRef) {}
 
-    record SingleProcess(@Inline Identity identity, @Inline ProcessSpec spec) {}
+    /** An entry that holds its own spec. */
+    interface WithSpec {
+        Identity identity();
 
-    record CronJob(@Inline Identity identity, @Inline CronJobSpec spec) {}
+        WorkloadSpec spec();
+    }
 
-    record Service(@Inline Identity identity, @Inline ServiceSpec spec) {}
+    record SingleProcess(@Inline Identity identity, @Inline ProcessSpec spec) implements WithSpec {}
 
-    record Persistent(@Inline Identity identity, @Inline PersistentSpec spec) {}
+    record CronJob(@Inline Identity identity, @Inline CronJobSpec spec) implements WithSpec {}
+
+    record Service(@Inline Identity identity, @Inline ServiceSpec spec) implements WithSpec {}
+
+    record Persistent(@Inline Identity identity, @Inline PersistentSpec spec) implements WithSpec {}
 }

@@ -1,0 +1,152 @@
+package dev.highlander.resources;
+
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.schema.Binder;
+import dev.highlander.resources.schema.Dialect;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Reads one workload entry of a config file. An entry holds a spec, or a reference to a custom resource, or both; then
+ * the spec is a fallback.
+ *
+ * @param path the entry's field path, such as {@code workloads.processes[0]}
+ */
+record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace, Problems problems) {
+    private static final String REFERENCE = "workloadCRDRef";
+    private static final Set<String> REFERENCE_FIELDS = Set.of("name", "namespace", REFERENCE);
+    /** Valid values for missing required fields, so that the other fields can be checked. They never reach a workload. */
+    private static final String PLACEHOLDER_IMAGE = "none";
+    private static final String PLACEHOLDER_SCHEDULE = "@daily";
+
+    /** Returns the workload; empty if it is invalid. */
+    Optional<Workload> read(Value entry) {
+        if (!(entry instanceof Value.Mapping mapping)) {
+            return readSpec(entry, defaultNamespace);
+        }
+        Value.Mapping fields = dropUnusedReplicas(mapping);
+        if (fields.member(REFERENCE).isPresent()) {
+            return readReference(fields);
+        }
+        return readSpec(select(fields, name -> !name.equals(REFERENCE)), defaultNamespace);
+    }
+
+    /** The Go controller accepts {@code replicas} for every kind, and ignores it for processes and cron jobs. */
+    private Value.Mapping dropUnusedReplicas(Value.Mapping entry) {
+        if (kind != WorkloadKind.PROCESS && kind != WorkloadKind.CRON_JOB) {
+            return entry;
+        }
+        Value replicas = entry.member("replicas").orElse(null);
+        if (replicas != null && !replicas.describe().equals("1")) {
+            problems.add(Problem.warning(replicas.at(), path + ".replicas",
+                    "is ignored: this kind runs exactly once; to stop it, write `suspend: true`"));
+        }
+        return select(entry, name -> !name.equals("replicas"));
+    }
+
+    private Optional<Workload> readSpec(Value entry, String namespace) {
+        Binder binder = new Binder(Dialect.CONFIG_FILE, problems);
+        Optional<? extends ConfigEntry.WithSpec> bound = switch (kind) {
+            case PROCESS -> binder.read(ConfigEntry.SingleProcess.class, entry, path);
+            case CRON_JOB -> binder.read(ConfigEntry.CronJob.class, entry, path);
+            case SERVICE -> binder.read(ConfigEntry.Service.class, entry, path);
+            case PERSISTENT -> binder.read(ConfigEntry.Persistent.class, entry, path);
+        };
+        if (bound.isEmpty()) {
+            return Optional.empty();
+        }
+        WorkloadKey key = toKey(bound.get().identity(), namespace);
+        Origin origin = new Origin.ConfigFile(entry.at());
+        return new WorkloadValidator(entry, path, problems).validate(key, origin, bound.get().spec());
+    }
+
+    private Optional<Workload> readReference(Value.Mapping entry) {
+        Binder binder = new Binder(Dialect.CONFIG_FILE, problems);
+        Value.Mapping referenceFields = select(entry, REFERENCE_FIELDS::contains);
+        Optional<ConfigEntry.Referring> bound = binder.read(ConfigEntry.Referring.class, referenceFields, path);
+        if (bound.isEmpty()) {
+            return Optional.empty();
+        }
+        WorkloadKey key = toKey(bound.get().identity(), defaultNamespace);
+        ResourceReference reference = bound.get().workloadCRDRef();
+        WorkloadValidator validator = new WorkloadValidator(entry, path, problems);
+        if (!validator.checkName(key) || !checkReference(reference, entry)) {
+            return Optional.empty();
+        }
+        Origin origin = new Origin.ConfigFile(entry.at());
+        Workload withoutSpec = new Workload(key, origin, Optional.empty(), Optional.of(reference));
+        if (REFERENCE_FIELDS.containsAll(entry.members().keySet())) {
+            return Optional.of(withoutSpec);
+        }
+        return addFallback(withoutSpec, entry);
+    }
+
+    private boolean checkReference(ResourceReference reference, Value entry) {
+        if (reference.kind().equals(kind.resourceKind())
+                && reference.apiVersion().equals("highlander.plexobject.io/v1")) {
+            return true;
+        }
+        String found = reference.apiVersion() + " " + reference.kind();
+        problems.add(Problem.error(entry.at(), path + ".workloadCRDRef", found,
+                "expected highlander.plexobject.io/v1 " + kind.resourceKind() + " in this list"));
+        return false;
+    }
+
+    /** Fields beside a reference are checked like any others, but are a fallback only if they describe a whole workload. */
+    private Optional<Workload> addFallback(Workload workload, Value.Mapping entry) {
+        Map<String, Value.Member> missing = createPlaceholders(entry);
+        if (!missing.isEmpty()) {
+            problems.add(Problem.warning(entry.at(), path, "the fields beside workloadCRDRef are not used: "
+                    + "as a fallback they need " + String.join(" and ", missing.keySet())));
+        }
+        Map<String, Value.Member> fields = new LinkedHashMap<>(entry.members());
+        fields.remove(REFERENCE);
+        fields.putAll(missing);
+        Optional<Workload> fallback = readSpec(new Value.Mapping(entry.at(), fields), workload.key().namespace());
+        if (fallback.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!missing.isEmpty()) {
+            return Optional.of(workload);
+        }
+        Optional<WorkloadSpec> spec = fallback.get().spec();
+        return Optional.of(new Workload(workload.key(), workload.origin(), spec, workload.reference()));
+    }
+
+    /** Returns a placeholder for each required field that the entry lacks. */
+    private Map<String, Value.Member> createPlaceholders(Value.Mapping entry) {
+        Map<String, Value.Member> placeholders = new TreeMap<>();
+        if (entry.member("template").isEmpty() && isUnset(entry, "image")) {
+            placeholders.put("image", toMember(entry, PLACEHOLDER_IMAGE));
+        }
+        if (kind == WorkloadKind.CRON_JOB && isUnset(entry, "schedule")) {
+            placeholders.put("schedule", toMember(entry, PLACEHOLDER_SCHEDULE));
+        }
+        return placeholders;
+    }
+
+    private static Value.Member toMember(Value entry, String text) {
+        return new Value.Member(entry.at(), new Value.Scalar(entry.at(), text, Value.Look.TEXT));
+    }
+
+    private static boolean isUnset(Value entry, String field) {
+        Optional<Value> value = entry.member(field);
+        return value.isEmpty() || value.get().describe().isEmpty();
+    }
+
+    private WorkloadKey toKey(ConfigEntry.Identity identity, String namespace) {
+        return new WorkloadKey(kind, identity.namespace().orElse(namespace), identity.name());
+    }
+
+    private static Value.Mapping select(Value.Mapping mapping, Predicate<String> names) {
+        Map<String, Value.Member> members = new LinkedHashMap<>(mapping.members());
+        members.keySet().removeIf(names.negate());
+        return new Value.Mapping(mapping.at(), members);
+    }
+}
