@@ -2,14 +2,15 @@ package dev.highlander.reconcile.informer;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and watches a shard of a collection. When the shard changes, only the gained objects are listed, at the watch's
- * current resourceVersion. A single watch of the new shard continues from there.
+ * Lists and watches a shard ({@link Part}) of a collection. When the shard changes, only the gained objects are listed,
+ * at the watch's current resourceVersion. A single watch of the new shard continues from there.
  *
  * <p>A server without shard selectors sends everything, and does not echo the selector in its list. In that case all
  * objects are cached and the shard is ignored.
@@ -20,95 +21,102 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         /**
          * Lists the selected objects.
          *
-         * @param exactly the exact resourceVersion to list at; empty for the latest
+         * @param revision the exact resourceVersion to list at; empty for the latest
          */
-        Listed<T> list(String selector, String exactly) throws IOException, InterruptedException;
+        Listed<T> list(String selector, String revision) throws IOException, InterruptedException;
 
-        /** Like {@link ListWatch#watch}, and returns as well when {@code enough} is complete. */
-        void watch(String revision, String selector, Consumer<Change<T>> sink, CompletableFuture<?> enough)
+        /** Like {@link ListWatch#watch}, and returns as well when {@code stop} is complete. */
+        void watch(String revision, String selector, Consumer<Change<T>> sink, CompletableFuture<?> stop)
                 throws IOException, InterruptedException;
     }
 
     private final Source<T> source;
     private final InformerCache<T> cache;
-    private volatile Wanted wanted;
-    /** The shard that is cached; null for everything. Written only by the reflector's thread. */
-    private volatile @Nullable Part held;
+    private volatile DesiredShard desired;
+    /** Null if the whole collection is cached. Written only by the reflector's thread. */
+    private volatile @Nullable Part cachedShard;
     /** Whether the last full list has been applied to the cache. */
-    private volatile boolean begun;
+    private volatile boolean synced;
 
     /**
-     * The desired shard.
+     * The shard to cache.
      *
-     * @param over completes when another shard replaces it
+     * @param replaced completes when another shard replaces it
      */
-    private record Wanted(Part part, CompletableFuture<Void> over) {}
+    private record DesiredShard(Part shard, CompletableFuture<Void> replaced) {}
 
-    PartialListWatch(Source<T> source, InformerCache<T> cache, Part first) {
+    PartialListWatch(Source<T> source, InformerCache<T> cache, Part initialShard) {
         this.source = source;
         this.cache = cache;
-        this.wanted = new Wanted(first, new CompletableFuture<>());
+        this.desired = new DesiredShard(initialShard, new CompletableFuture<>());
     }
 
     /** Switches to another shard. Returns immediately. */
-    synchronized void follow(Part part) {
-        Wanted before = wanted;
-        if (!part.equals(before.part)) {
-            wanted = new Wanted(part, new CompletableFuture<>());
-            before.over.complete(null);
+    synchronized void follow(Part shard) {
+        DesiredShard previous = desired;
+        if (!shard.equals(previous.shard)) {
+            desired = new DesiredShard(shard, new CompletableFuture<>());
+            previous.replaced.complete(null);
         }
     }
 
     /** Whether the cache holds the whole shard. */
-    boolean holds(Part part) {
-        Part now = held;
-        return begun && (now == null || part.minus(now) == null);
+    boolean holds(Part shard) {
+        Part cached = cachedShard;
+        return synced && (cached == null || shard.minus(cached) == null);
     }
 
     @Override
     public Listed<T> list() throws IOException, InterruptedException {
-        begun = false;
-        Part part = wanted.part;
-        Listed<T> listed = source.list(part.selector(), "");
-        held = listed.isSelected() ? part : null;
-        return held == null
-                ? listed
-                : new Listed<>(listed.revision(), listed.items().stream().filter(object -> part.has(uid(object)))
-                        .toList(), true, listed.unreadable());
+        synced = false;
+        Part shard = desired.shard;
+        Listed<T> listed = source.list(shard.selector(), "");
+        if (!listed.isSelected()) {
+            cachedShard = null;
+            return listed;
+        }
+        cachedShard = shard;
+        return new Listed<>(listed.revision(), selectMembers(listed, shard), true, listed.unreadable());
     }
 
     @Override
     public void watch(String revision, Consumer<Change<T>> sink) throws IOException, InterruptedException {
         // The reflector has applied the list by now.
-        begun = true;
-        Gate<T> gate = new Gate<>(revision, sink);
-        boolean changed;
+        synced = true;
+        EventFilter<T> events = new EventFilter<>(revision, sink);
+        DesiredShard watched;
         do {
-            Wanted now = wanted;
-            adjust(now.part, gate.revision());
-            gate.open(held);
+            watched = desired;
+            switchCacheTo(watched.shard, events.revision());
+            Part shard = cachedShard;
+            events.open(shard);
             try {
-                source.watch(gate.revision(), held == null ? "" : held.selector(), gate, now.over);
+                String selector = shard == null ? "" : shard.selector();
+                source.watch(events.revision(), selector, events, watched.replaced);
             } finally {
-                gate.close();
+                events.close();
             }
-            changed = !now.equals(wanted);
-        } while (changed);
+        } while (!watched.equals(desired));
     }
 
     /** Changes the cache's contents to another shard, at the cache's current resourceVersion. */
-    private void adjust(Part part, String revision) throws IOException, InterruptedException {
-        Part before = held;
-        if (before == null || part.equals(before)) {
+    private void switchCacheTo(Part shard, String revision) throws IOException, InterruptedException {
+        Part previous = cachedShard;
+        if (previous == null || shard.equals(previous)) {
             return;
         }
-        Part gained = part.minus(before);
+        Part gained = shard.minus(previous);
         if (gained != null) {
             Listed<T> listed = source.list(gained.selector(), revision);
-            cache.include(listed.items().stream().filter(object -> gained.has(uid(object))).toList());
+            cache.include(selectMembers(listed, gained));
         }
-        cache.exclude(object -> !part.has(uid(object)));
-        held = part;
+        cache.exclude(object -> !shard.has(uid(object)));
+        cachedShard = shard;
+    }
+
+    /** A shard's selector may select more than the shard. */
+    private List<T> selectMembers(Listed<T> listed, Part shard) {
+        return listed.items().stream().filter(object -> shard.has(uid(object))).toList();
     }
 
     private static String uid(HasMetadata object) {
@@ -116,14 +124,14 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
     }
 
     /** Forwards events only while open, so that late events of an ended watch do not interleave with the next watch. */
-    private static final class Gate<T extends HasMetadata> implements Consumer<Change<T>> {
+    private static final class EventFilter<T extends HasMetadata> implements Consumer<Change<T>> {
         private final Consumer<Change<T>> sink;
         /** The fields below are guarded by this. */
         private String revision;
         private boolean open;
-        private @Nullable Part part;
+        private @Nullable Part shard;
 
-        Gate(String revision, Consumer<Change<T>> sink) {
+        EventFilter(String revision, Consumer<Change<T>> sink) {
             this.revision = revision;
             this.sink = sink;
         }
@@ -132,8 +140,8 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
             return revision;
         }
 
-        synchronized void open(@Nullable Part now) {
-            part = now;
+        synchronized void open(@Nullable Part watched) {
+            shard = watched;
             open = true;
         }
 
@@ -146,7 +154,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
             if (!open) {
                 return;
             }
-            if (change.type() == Type.BOOKMARK || part == null || part.has(uid(change.object()))) {
+            if (change.type() == Type.BOOKMARK || shard == null || shard.has(uid(change.object()))) {
                 sink.accept(change);
                 revision = change.object().getMetadata().getResourceVersion();
             }

@@ -21,7 +21,11 @@ import java.util.Optional;
  * The two files through which agent and gate talk; {@code protocol.c} has their format. In a pod they are on two memory volumes, each writable by one side.
  */
 public record GateFiles(Path grantFile, Path statusFile) implements Gate {
-    private static final int LONGEST_STATUS = 512;
+    private static final int MAX_STATUS_BYTES = 512;
+    /** The gate counts time in hundredths of a second. */
+    private static final long MILLIS_PER_CENTISECOND = 10;
+    /** The gate sends the stop signal a tenth of the lease duration before the deadline. */
+    private static final long WARNING_DIVISOR = 10;
     /** File locks belong to the whole JVM, which rejects two that overlap. */
     private static final Object LOCK_TEST = new Object();
 
@@ -34,7 +38,7 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
         try (FileChannel file = FileChannel.open(statusFile, READ, NOFOLLOW_LINKS)) {
             // The lock first: what is read after the gate's death is its last report.
             boolean locked = isLocked(file);
-            ByteBuffer text = ByteBuffer.allocate(LONGEST_STATUS);
+            ByteBuffer text = ByteBuffer.allocate(MAX_STATUS_BYTES);
             file.read(text);
             return GateStatus.parse(StandardCharsets.ISO_8859_1.decode(text.flip()).toString(), locked);
         }
@@ -42,12 +46,12 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
 
     @Override
     public void grant(Grant grant) throws IOException {
-        tell(grant.line());
+        writeGrantFile(grant.line());
     }
 
     @Override
     public void kill(String id, long epoch) throws IOException {
-        tell(id + " " + epoch + " 0 kill\n");
+        writeGrantFile(id + " " + epoch + " 0 kill\n");
     }
 
     @Override
@@ -57,7 +61,7 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
 
     @Override
     public void dismiss(String id, Dismissal reason) throws IOException {
-        tell(id + " 0 0 " + reason.name().toLowerCase(Locale.ROOT) + "\n");
+        writeGrantFile(id + " 0 0 " + reason.name().toLowerCase(Locale.ROOT) + "\n");
     }
 
     /**
@@ -73,8 +77,14 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
 
     /** The values of {@link #options} alone, as {@link GateTools#gate} and {@link GateTools#localGate} take them. */
     public List<String> arguments(Duration leaseDuration, Duration grace) {
-        return List.of(grantFile.toString(), statusFile.toString(), Long.toString(leaseDuration.toMillis() / 100),
-                Long.toString(grace.toMillis() / 10));
+        long warningCentis = toCentiseconds(leaseDuration) / WARNING_DIVISOR;
+        long graceCentis = toCentiseconds(grace);
+        return List.of(grantFile.toString(), statusFile.toString(), Long.toString(warningCentis),
+                Long.toString(graceCentis));
+    }
+
+    private static long toCentiseconds(Duration duration) {
+        return duration.toMillis() / MILLIS_PER_CENTISECOND;
     }
 
     private static boolean isLocked(FileChannel file) throws IOException {
@@ -85,7 +95,8 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
         }
     }
 
-    private void tell(String line) throws IOException {
+    /** Replaces the grant file atomically, and wakes the gate. */
+    private void writeGrantFile(String line) throws IOException {
         Path next = grantFile.resolveSibling(grantFile.getFileName() + ".next");
         Files.writeString(next, line);
         Files.move(next, grantFile, StandardCopyOption.ATOMIC_MOVE);

@@ -12,17 +12,17 @@ interface ChangeNotifier extends AutoCloseable {
 
     /** The {@code NOTIFY} payload to send with a commit, or null to send none. */
     @Nullable
-    String notice();
+    String notifyPayload();
 
     /**
      * Publishes a committed batch, unless the database has already sent a notification.
      *
      * @param changes the encoded changes, or null if only some of them were committed
      */
-    void kept(LogRow row, byte @Nullable [] changes);
+    void publish(LogRow row, byte @Nullable [] changes);
 
     /** Sets the identity of the log, which changes when the database moves to another server. */
-    void at(String logIdentity);
+    void setLogIdentity(String logIdentity);
 
     @Override
     void close();

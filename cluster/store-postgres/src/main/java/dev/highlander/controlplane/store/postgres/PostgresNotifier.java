@@ -45,17 +45,17 @@ final class PostgresNotifier implements ChangeNotifier {
     }
 
     @Override
-    public String notice() {
+    public String notifyPayload() {
         return self;
     }
 
     @Override
-    public void kept(LogRow row, byte @Nullable [] changes) {
+    public void publish(LogRow row, byte @Nullable [] changes) {
         // The commit has already sent the notification.
     }
 
     @Override
-    public void at(String logIdentity) {
+    public void setLogIdentity(String logIdentity) {
         // Channels are scoped to their database, so they need no log identity.
     }
 

@@ -240,7 +240,7 @@ final class PostgresSequencer implements Sequencer {
         bytes.add(batch.payload().length);
         nanos.add(time);
         if (answer instanceof LogTable.AppendResult.Committed(LogRow row)) {
-            notifier.kept(row, row.keys() == null ? batch.payload() : null);
+            notifier.publish(row, row.keys() == null ? batch.payload() : null);
         }
         options.observer().batchKept((int) count, batch.payload().length, Duration.ofNanos(time));
         return committed;
@@ -289,7 +289,7 @@ final class PostgresSequencer implements Sequencer {
     }
 
     private LogTable.AppendResult send(Connection connection, Batch batch, boolean repeated) throws SQLException {
-        LogTable.AppendResult answer = table.append(connection, batch, notifier.notice());
+        LogTable.AppendResult answer = table.append(connection, batch, notifier.notifyPayload());
         if (repeated) {
             // A retry that finds its batch already in the log writes nothing, so it has not waited for the standby.
             table.confirm(connection);

@@ -108,7 +108,7 @@ public final class PostgresStore {
                 ? new PostgresNotifier(database, follower, hearing)
                 : new RedisNotifier(config, events, replica, follower, hearing);
         try {
-            follower.start(notifier::at, lastSeen);
+            follower.start(notifier::setLogIdentity, lastSeen);
         } catch (SQLException | RuntimeException e) {
             notifier.close();
             follower.close();

@@ -93,17 +93,17 @@ final class RedisNotifier implements ChangeNotifier {
     }
 
     @Override
-    public @Nullable String notice() {
+    public @Nullable String notifyPayload() {
         return null;
     }
 
     @Override
-    public void at(String logIdentity) {
+    public void setLogIdentity(String logIdentity) {
         stream = "highlander:store:" + logIdentity;
     }
 
     @Override
-    public void kept(LogRow row, byte @Nullable [] changes) {
+    public void publish(LogRow row, byte @Nullable [] changes) {
         StatefulRedisConnection<String, byte[]> connection = writer.get();
         String name = stream;
         if (connection == null || name == null || !connection.isOpen()) {
