@@ -157,8 +157,8 @@ public final class WorkloadObserver {
         if (status.condition(Condition.FAILOVER_BLOCKED).isPresent()) {
             return Health.FAILOVER_BLOCKED;
         }
-        String reason = status.condition(Condition.HEALTHY).map(Condition::reason).orElse("");
-        return switch (reason) {
+        Optional<Condition> healthy = status.condition(Condition.HEALTHY);
+        return switch (healthy.map(Condition::reason).orElse("")) {
             case "InactiveCluster" -> Health.SUSPENDED;
             case "WaitingForGroup" -> Health.WAITING_FOR_GROUP;
             case "RunOverdue", "NodeLost" -> Health.RUN_STUCK;
