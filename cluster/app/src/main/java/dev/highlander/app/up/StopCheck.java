@@ -86,7 +86,8 @@ record StopCheck(KubernetesClient client, Predicate<InetSocketAddress> connects,
         List<String> blockers = new ArrayList<>();
         Map<Witness, Boolean> running = new HashMap<>();
         for (Lease object : client.leases().inAnyNamespace().withLabel(LeaseRecord.LABEL, "true").list().getItems()) {
-            WitnessedLease lease = new WitnessedLease(LeaseRecord.parse(client.getKubernetesSerialization().asJson(object)));
+            String json = client.getKubernetesSerialization().asJson(object);
+            WitnessedLease lease = new WitnessedLease(LeaseRecord.parse(json));
             Pod holder = activePods.get(lease.record().get(LeaseRecord.Field.POD_UID));
             if (holder == null || !lease.wantsWitnesses()) {
                 continue;
@@ -99,20 +100,28 @@ record StopCheck(KubernetesClient client, Predicate<InetSocketAddress> connects,
                 }
             }
             if (listed.size() < Math.max(neededWitnesses, lease.witnesses().size())) {
-                blockers.add("the lease of " + holder.getMetadata().getNamespace() + "/" + ServerMaintenance.programName(holder) + " lists "
-                        + (listed.isEmpty() ? "no running witness" : "running witnesses only on " + String.join(" and ", listed)));
+                blockers.add(describe(holder, listed));
             }
         }
         return blockers;
     }
 
     /** The leases share their witnesses, so each is asked once. */
-    private void pingUnknown(WitnessedLease lease, String qualifiedName, Map<Witness, Boolean> running) throws IOException {
+    private void pingUnknown(WitnessedLease lease, String qualifiedName, Map<Witness, Boolean> running)
+            throws IOException {
         List<Witness> unknown = new ArrayList<>(lease.witnesses());
         unknown.removeAll(running.keySet());
         Set<Witness> agreeing = Network.agreeing(network.ask(unknown, lease.ping(qualifiedName), PING_TIMEOUT));
         for (Witness witness : unknown) {
             running.put(witness, agreeing.contains(witness));
         }
+    }
+
+    private static String describe(Pod holder, List<String> witnessServers) {
+        String program = holder.getMetadata().getNamespace() + "/" + ServerMaintenance.programName(holder);
+        if (witnessServers.isEmpty()) {
+            return "the lease of " + program + " lists no running witness";
+        }
+        return "the lease of " + program + " lists running witnesses only on " + String.join(" and ", witnessServers);
     }
 }

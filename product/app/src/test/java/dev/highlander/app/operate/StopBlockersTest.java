@@ -68,7 +68,7 @@ class StopBlockersTest {
             if (reply.equals(UNREACHABLE)) {
                 throw new ConnectException();
             }
-            return ConsoleClient.Response.checked(reply.status, HttpHeaders.of(Map.of(), (_, _) -> true),
+            return ConsoleClient.Response.checked(path, reply.status, HttpHeaders.of(Map.of(), (_, _) -> true),
                     new ByteArrayInputStream(reply.body.getBytes(UTF_8)));
         }
 
