@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
@@ -137,6 +138,10 @@ class StopCheckTest {
         witnesses.put(server, promises);
     }
 
+    private Promises witnessOn(String server) {
+        return Objects.requireNonNull(witnesses.get(server));
+    }
+
     private Pod startWorker() {
         return (Pod) client.resource("""
                 apiVersion: v1
@@ -150,7 +155,7 @@ class StopCheckTest {
     private void list(Pod holder, String... servers) {
         List<String> entries = new ArrayList<>();
         for (String server : servers) {
-            String id = witnesses.get(server).self().id();
+            String id = witnessOn(server).self().id();
             entries.add(String.join(",", server, server, id, "127.0.0.1", "1", server, ""));
         }
         String listed = String.join(" ", entries);
@@ -169,7 +174,7 @@ class StopCheckTest {
     private Map<Witness, Boolean> ask(List<Witness> asked, Network.Question question, Duration timeout) {
         Map<Witness, Boolean> responses = new HashMap<>();
         for (Witness witness : asked) {
-            Optional<Boolean> response = witnesses.get(witness.node()).respond(question.to(witness));
+            Optional<Boolean> response = witnessOn(witness.node()).respond(question.to(witness));
             response.ifPresent(agrees -> responses.put(witness, agrees));
         }
         return responses;
