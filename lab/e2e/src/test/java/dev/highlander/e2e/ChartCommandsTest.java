@@ -48,11 +48,14 @@ class ChartCommandsTest {
             step-down                                 | step-down  | shared
             """.lines().map(line -> line.split(" *\\| *", -1)).map(cells -> new Row(cells[0], cells[1], cells[2]))
             .toList();
-    /** They make no request to a cluster, run with their caller's rights or an account of their own, or are the controller itself. */
+    /**
+     * They make no request to a cluster, run with their caller's rights or an account of their own, or are the controller itself.
+     * Only {@code up} serves {@code servers} and its routes.
+     */
     private static final Set<String> EXEMPT = Set.of("apiserver", "bench", "completion", "controller",
             "controller-manager", "demo", "drill", "envtest", "help",
-            "image", "import", "inject", "kubeconfig", "lock", "node", "notify", "raft", "scheduler", "shards", "store",
-            "uninject", "up", "validate", "version");
+            "image", "import", "inject", "kubeconfig", "lock", "node", "notify", "raft", "scheduler", "servers",
+            "shards", "store", "uninject", "up", "validate", "version");
 
     private record Row(String line, String action, String output) {}
 
@@ -62,7 +65,7 @@ class ChartCommandsTest {
         assertThat(inSnapshot("commands.txt", "^highlander ([a-z][-a-z]*)\t"))
                 .filteredOn(command -> !EXEMPT.contains(command))
                 .isNotEmpty().isSubsetOf(TABLE.stream().map(row -> row.line.split(" ", -1)[0]).toList());
-        assertThat(inSnapshot("routes.txt", "^POST [-a-z/]*/([-a-z]+)[?\t]"))
+        assertThat(inSnapshot("routes.txt", "^POST (?!/api/servers/)[-a-z/]*/([-a-z]+)[?\t]"))
                 .filteredOn(action -> !action.equals("session"))
                 .isNotEmpty().isSubsetOf(TABLE.stream().map(Row::action).toList());
     }
