@@ -155,6 +155,25 @@ class LostChangesTest {
         assertThat(keys).allMatch(key -> database.get(key) != null);
     }
 
+    /** The saved workloads bring a job back with its namespace, so without its record it would repeat a run. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recordInLostNamespaceIsWrittenBackOnlyIfConfigCreatedThatNamespace(boolean fromConfig) {
+        Key namespace = new Key("namespaces", "", "shop");
+        Key record = new Key(WorkloadProgress.RECORDS, "shop", "cronjob.billing");
+        Root restored = database;
+        database = seenByTwo;
+        put(namespace, "{}", fromConfig ? Map.of(ConfigNamespaces.LABEL, "true") : Map.of());
+        put(record, get(RECORD).toString(), labels(WorkloadKind.CRON_JOB));
+        Root seen = database;
+        database = restored;
+
+        assertThat(recovers(one, seen, TIMEOUT)).isTrue();
+
+        assertThat(database.get(namespace) != null).isEqualTo(fromConfig);
+        assertThat(database.get(record) != null).isEqualTo(fromConfig);
+    }
+
     @Test
     void aLateServerThatKnowsMoreThanACompleteRecoveryStartsAnother() {
         assertThat(recovers(two, seenByOne, Duration.ZERO)).isFalse();
