@@ -155,6 +155,21 @@ class LostChangesTest {
         assertThat(keys).allMatch(key -> database.get(key) != null);
     }
 
+    /** It would make a server look live that has since been lost. */
+    @Test
+    void lostHeartbeatIsNotWrittenBack() {
+        put(new Key("namespaces", "", HEARTBEAT.namespace()), "{}");
+        Root restored = database;
+        database = seenByTwo;
+        put(HEARTBEAT, "{'spec': {'renewTime': '2027-03-01T12:02:00.000000Z'}}");
+        Root seen = database;
+        database = restored;
+
+        assertThat(recovers(one, seen, TIMEOUT)).isTrue();
+
+        assertThat(get(HEARTBEAT).has("spec")).isFalse();
+    }
+
     /** The saved workloads bring a job back with its namespace, so without its record it would repeat a run. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
