@@ -141,6 +141,32 @@ class LateInputsTest {
         assertThat(core.state()).isEqualTo(ElectorState.WAITING);
     }
 
+    @Test
+    void theEndOfAnEarlierRecoveryDoesNotShortenTheWaitOfTheNext() {
+        on(new Input.Refused(new Epoch(9)));
+        acquire(2);
+        Effect.Send advance = prolongUntilAdvance(2);
+        now = core.deadline();
+        on(new Input.Tick());
+        sent.clear();
+        acquire(3);
+        assertThat(core.state()).isEqualTo(ElectorState.REGRESSED);
+        on(new Input.Answered(advance.call(), new LeaseAnswer.State(Lease.untouched(CONFIG.lease()))));
+
+        assertThat(core.state()).isEqualTo(ElectorState.REGRESSED);
+        assertThat(releasedEpochs()).isEmpty();
+    }
+
+    /** Grants each request of a recovery until it asks to raise the store's epoch, and returns that request. */
+    private Effect.Send prolongUntilAdvance(long epoch) {
+        Effect.Send request = next(LeaseRequest.class);
+        while (!(request.request() instanceof LeaseRequest.Advance)) {
+            grant(request, epoch);
+            request = next(LeaseRequest.class);
+        }
+        return request;
+    }
+
     private HolderId acquire(long epoch) {
         return grant(next(LeaseRequest.Acquire.class), epoch);
     }

@@ -108,6 +108,38 @@ class RunAttemptTest {
         assertThat(requireNonNull(decision.resultNow().lock()).ownership().isHeld()).isTrue();
     }
 
+    @Test
+    void anAttemptThatIsCancelledWhileItsStartIsRecordedReleasesTheLease() {
+        failing = LeaseRequest.Advance.class::isInstance;
+        CompletableFuture<RunAttempt.Decision> decision = attempt(ann, NOON).start();
+        time.pass(Duration.ofSeconds(1));
+        failing = request -> false;
+        decision.cancel(false);
+        time.pass(TTL);
+
+        assertThat(run(bob, NOON.plusSeconds(60))).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
+    void aRunThatWasRecordedWithoutItsEpochIsNotRepeated() {
+        data.advance(LeaseName.of("job/last-run"), new Epoch(NOON.toEpochMilli()));
+
+        assertThat(run(bob, NOON)).isEqualTo(RunOutcome.ALREADY_STARTED);
+    }
+
+    @Test
+    void afterALossAProcessThatOnlySawARunStartsTheNextWithAHigherEpoch() {
+        run(ann, NOON);
+        RunAttempt.Decision last = decide(attempt(ann, NOON.plusSeconds(60)));
+        Epoch lastEpoch = requireNonNull(last.lock()).ownership().epoch();
+        assertThat(run(bob, NOON)).isEqualTo(RunOutcome.OUTDATED);
+        release(last);
+        data = new InProcessLeaseStore(time);
+
+        RunAttempt.Decision next = decide(attempt(bob, NOON.plusSeconds(120)));
+        assertThat(requireNonNull(next.lock()).ownership().epoch()).isGreaterThan(lastEpoch);
+    }
+
     private RunOutcome run(LeaseManager process, Instant scheduled) {
         RunAttempt attempt = attempt(process, scheduled);
         RunAttempt.Decision decision = decide(attempt);

@@ -43,6 +43,7 @@ class MembershipTest {
         private ShardInstance present = shard(ShardInstanceSpec.joining("a", "keys"));
         private long version;
         String uid = "uid";
+        boolean exists;
         boolean away;
         Duration responseTime = Duration.ZERO;
 
@@ -66,6 +67,7 @@ class MembershipTest {
             shard.setMetadata(new ObjectMetaBuilder().withName("a").withUid(uid)
                     .withResourceVersion(Long.toString(++version)).build());
             present = shard;
+            exists = true;
             return shard;
         }
 
@@ -73,6 +75,9 @@ class MembershipTest {
         public ShardInstance updateStatus(ShardInstance shard) {
             if (away) {
                 throw new KubernetesClientException("the API server does not answer");
+            }
+            if (!exists) {
+                throw new KubernetesClientException("it is not found", GONE, null);
             }
             if (ShardStore.version(shard) != version) {
                 throw new KubernetesClientException("it has another version", CONFLICT, null);
@@ -84,7 +89,7 @@ class MembershipTest {
 
         @Override
         public @Nullable ShardInstance get(String name) {
-            return version == 0 ? null : present;
+            return exists ? present : null;
         }
 
         @Override
@@ -277,6 +282,22 @@ class MembershipTest {
     }
 
     @Test
+    void aShardThatIsDeletedWithoutAWatchEventInterruptsItsTasks() {
+        owning();
+        try (Permit _ = tenure.enter(0).orElseThrow()) {
+            store.uid = "another";
+            store.exists = false;
+            time.pass(Duration.ofSeconds(10));
+            for (int turns = 0; turns < 3; turns++) {
+                membership.turn();
+            }
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(tenure.enter(0)).isEmpty();
+        }
+    }
+
+    @Test
     void aLateWatchEventIsIgnored() {
         owning();
         ShardInstance earlier = store.present;
@@ -300,6 +321,15 @@ class MembershipTest {
         }
         membership.turn();
         assertThat(membership.isFinished()).isTrue();
+    }
+
+    @Test
+    void aWorkerWithoutSlotsGoesOnUntilItIsStopped() {
+        owning();
+        store.grant(2, List.of(), List.of(new Leaving("b", 2, "", List.of(LOW, HIGH))));
+        membership.turn();
+
+        assertThat(membership.isFinished()).isFalse();
     }
 
     @Test

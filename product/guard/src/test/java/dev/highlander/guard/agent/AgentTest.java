@@ -111,6 +111,7 @@ class AgentTest {
 
         pass(LEASE);
         assertThat(lease.releases).containsExactly(Outcome.CRASHED);
+        assertThat(lease.reserved).as("although a renewal came due meanwhile").isCloseTo(HOLD_AT_LEAST, LEASE);
     }
 
     @Test

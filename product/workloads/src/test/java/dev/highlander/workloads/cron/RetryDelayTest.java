@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class RetryDelayTest {
@@ -52,12 +53,13 @@ class RetryDelayTest {
         assertThat(model.state().runs()).map(run -> run.recorded().result()).containsExactly(RunResult.Stopped);
     }
 
-    @Test
-    void aRunThatAnOlderLeaderRecordedAsFailedIsNotRetried() {
+    @ParameterizedTest
+    @CsvSource({"Running-1f, 2", "Failed-1f, 1"})
+    void aRunIsRetriedUnlessAnOlderLeaderRecordedItAsFailed(String recorded, int attempts) {
         CronModel model = afterFirstFailure();
-        model.jobs.getFirst().getMetadata().getAnnotations().put("highlander.plexobject.io/recorded", "Failed-1f");
+        model.jobs.getFirst().getMetadata().getAnnotations().put("highlander.plexobject.io/recorded", recorded);
         model.passMinutes(10);
-        assertThat(model.admitted).hasSize(1);
+        assertThat(model.admitted).hasSize(attempts);
     }
 
     @Test

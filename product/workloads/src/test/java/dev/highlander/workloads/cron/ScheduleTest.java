@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,18 @@ class ScheduleTest {
         settleAt("12:01:30");
 
         assertThat(model.admitted).isEmpty();
+    }
+
+    @Test
+    void anEditAddsNoTimesToSuccessesThatWereStoredWithoutTheirSchedule() {
+        model.edit(EVEN_MINUTES);
+        model.settle();
+        model.history = model.history.withSucceeded(List.of(CronModel.at("11:00") + "/" + CronModel.at("11:10")));
+        model.edit(MINUTELY);
+        model.settle();
+
+        assertThat(model.state().recordedSuccesses().contains(CronModel.at("11:02"))).isTrue();
+        assertThat(model.state().recordedSuccesses().contains(CronModel.at("11:01"))).isFalse();
     }
 
     @Test
@@ -135,6 +148,16 @@ class ScheduleTest {
         model.passMinutes(1);
 
         assertThat(model.admittedTimes()).containsExactly("11:00");
+    }
+
+    @Test
+    void aBackfillOfALaterTimeDoesNotSwallowAnEarlierDueTime() {
+        model.edit(MINUTELY + ", concurrencyPolicy: Allow");
+        model.now = CronModel.at("12:02:10");
+        model.create(Run.backfill(model.cron, CronModel.at("12:02"), 0));
+        model.settle();
+
+        assertThat(model.admittedTimes()).contains("12:01");
     }
 
     @Test

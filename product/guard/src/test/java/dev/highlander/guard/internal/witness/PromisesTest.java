@@ -76,6 +76,13 @@ class PromisesTest {
         assertThat(ask(Kind.CLEAR, 10)).contains(true);
     }
 
+    @Test
+    void refusesClearanceForAnEarlierVersionEvenAfterSeeingItRestored() {
+        observe(held(5, 9, A));
+
+        assertThat(ask(Kind.CLEAR, 9)).isEmpty();
+    }
+
     static Stream<LeaseRecord> deposing() {
         return Stream.of(restored(SEEN), free(SEEN), held(5, 9, A), held(6, 9, A), held(4, 11, A),
                 SEEN.with(Field.FORCE_FAILOVER, "5"), SEEN.with(Field.SWITCHOVER, "*"), SEEN.with(Field.HOLDER, ""));

@@ -113,6 +113,13 @@ class TakeoverTest {
     }
 
     @Test
+    void withoutAMarkerAPlaceholderStillLastsOneLease() throws IOException {
+        LeaseRecord placeholder = LeaseRecord.placeholder(9, LEASE, Instant.EPOCH);
+
+        assertThat(takeover.placeholder(placeholder, marker()).duration()).isEqualTo(LEASE);
+    }
+
+    @Test
     void aLeaseThatMayBeASnapshotIsNotTakenAgainstAVeto() throws IOException {
         vetoed = true;
         clearances = Map.of(A, true);
