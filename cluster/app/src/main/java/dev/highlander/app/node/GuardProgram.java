@@ -28,8 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
-    /** The process for all of a server's agents lives long, and its heap has room for more than a node's limit of pods. */
-    private static final String SHARED = "-Xms16m -Xmx512m -Xmn8m -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1";
+    /**
+     * The process for all of a server's agents lives long, and its heap has room for more than a node's limit of pods.
+     * Like the server, it runs without C2 and so without the CPU's AES instructions; ChaCha20 then costs a fifth of AES-GCM.
+     */
+    private static final String SHARED = "-Xms16m -Xmx512m -Xmn8m -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1"
+            + " -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256";
     private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
     private static final int HTTPS_PORT = 443;
     private static final Pattern NEEDED = Pattern

@@ -50,8 +50,8 @@ final class ProcessExecution implements Execution {
 
     @Override
     public void close() {
-        // Descendants can only be listed while their parent is alive.
-        List<ProcessHandle> tree = process.descendants().toList();
+        // Descendants can only be listed while their parent is alive, and the listing reads all of /proc.
+        List<ProcessHandle> tree = process.isAlive() ? process.descendants().toList() : List.of();
         process.destroyForcibly();
         tree.forEach(ProcessHandle::destroyForcibly);
     }
