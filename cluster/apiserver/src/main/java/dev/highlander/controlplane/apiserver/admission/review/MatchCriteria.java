@@ -73,9 +73,12 @@ record MatchCriteria(List<ResourceRule> rules, List<ResourceRule> excluded, bool
         if (!equivalent) {
             return null;
         }
-        List<Kind> others = from.isEmpty() ? List.of() : write.equivalents();
         for (ResourceRule rule : from) {
-            for (Kind other : others) {
+            // Finding the equivalents goes through all kinds, and most writes are of another resource.
+            if (!rule.matchesResource(write)) {
+                continue;
+            }
+            for (Kind other : write.equivalents()) {
                 if (rule.matches(write, other.group(), other.version())) {
                     return other;
                 }

@@ -34,7 +34,12 @@ record ResourceRule(List<String> operations, List<String> groups, List<String> v
 
     /** Whether the rule would match the request in the given group and version. */
     boolean matches(VersionedRequest write, String group, String version) {
-        return holds(operations, write.operation()) && holds(groups, group) && holds(versions, version)
+        return holds(groups, group) && holds(versions, version) && matchesResource(write);
+    }
+
+    /** Whether the rule matches the request, apart from its group and version. */
+    boolean matchesResource(VersionedRequest write) {
+        return holds(operations, write.operation())
                 && isResource(write.request().kind().plural(), write.request().subresource()) && isInScope(write)
                 && (names.isEmpty() || names.contains(write.request().name()));
     }

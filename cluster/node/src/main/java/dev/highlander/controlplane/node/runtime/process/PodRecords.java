@@ -38,8 +38,8 @@ final class PodRecords {
     }
 
     Optional<ObservedPod> observe(PodUid pod) throws IOException {
-        Optional<PodRecord> record = directories.folders().record(pod);
-        if (record.isEmpty()) {
+        PodRecord record = records.get(pod);
+        if (record == null) {
             return Optional.empty();
         }
         Map<String, ContainerHistory> containers = new TreeMap<>();
@@ -51,7 +51,7 @@ final class PodRecords {
                             : Optional.empty();
             containers.put(container.getKey(), new ContainerHistory(attempts.getLast().state(), previous));
         }
-        return Optional.of(new ObservedPod(record.get(), containers));
+        return Optional.of(new ObservedPod(record, containers));
     }
 
     Collection<ObservedPod> list() throws IOException {
