@@ -74,8 +74,10 @@ stop_without_database() { # SERVER
 }
 
 inject_faults() {
-  local server
+  local server events
   for server in "${servers[@]}"; do restart_up "$server"; done
+  events=$(shell one 'kubectl get events')
+  [[ $events != *'the node does not answer'* ]] || fail "the worker of a stopped server moved only once that server was missed"
   for server in "${servers[@]}"; do
     undisturbed kill_up "$server"
     cut_off "$server"

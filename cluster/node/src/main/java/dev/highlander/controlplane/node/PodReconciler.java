@@ -227,11 +227,12 @@ final class PodReconciler implements Reconciler<PodUid> {
         Optional<ObservedPod> observed = runtime.observe(uid);
         if (known.isPresent() && observed.isPresent()) {
             PodState work = work(uid);
-            Pod pod = reports.newest(known.get(), work);
-            PodPlan plan = PodPlan.decide(
-                    view(pod, observed.get().record(), work, observed.get().containers(), Optional.empty(),
-                            Optional.empty()));
-            reports.report(pod, plan.status(), work);
+            ObservedPod stopped = observed.get();
+            reports.reportFinal(reports.newest(known.get(), work), pod -> {
+                PodView view = view(pod, stopped.record(), work, stopped.containers(), Optional.empty(),
+                        Optional.empty());
+                return PodPlan.decide(view).status();
+            }, work);
         }
     }
 

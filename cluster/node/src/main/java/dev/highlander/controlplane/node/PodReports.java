@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ final class PodReports {
     private static final Logger log = LoggerFactory.getLogger(PodReports.class);
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
+    private static final int FINAL_TRIES = 5;
 
     private final KubernetesClient client;
     private final Events events;
@@ -67,6 +69,29 @@ final class PodReports {
             }
             throw e;
         }
+    }
+
+    /**
+     * Writes the status at a shutdown, when no reconciliation follows a conflict. One is likely then, because the node
+     * controller marks this node's pods as unready. Without this status, a pod is replaced only once the node is missed.
+     */
+    void reportFinal(Pod pod, Function<Pod, PodStatus> statusOf, PodState work) {
+        Pod current = pod;
+        for (int i = 0; i < FINAL_TRIES; i++) {
+            if (report(current, statusOf.apply(current), work).isPresent()) {
+                return;
+            }
+            Pod stored = client.pods().inNamespace(pod.getMetadata().getNamespace())
+                    .withName(pod.getMetadata().getName()).get();
+            if (stored == null) {
+                return;
+            }
+            current = StaticPod.behind(stored);
+            if (!current.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
+                return;
+            }
+        }
+        log.warn("cannot write the final status of pod {}, because it keeps changing", NamespacedName.of(pod));
     }
 
     /** Completes a graceful deletion once all containers have stopped, with a UID precondition. */
