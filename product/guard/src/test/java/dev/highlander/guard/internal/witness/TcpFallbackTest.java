@@ -9,6 +9,7 @@ import dev.highlander.guard.internal.witness.Request.Kind;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.ManualTime;
+import dev.highlander.testsupport.Ports;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -229,7 +230,7 @@ class TcpFallbackTest {
     }
 
     private Manual manual() throws IOException {
-        ServerSocket tcp = open(new ServerSocket(0, 8, LOOPBACK));
+        ServerSocket tcp = open(new ServerSocket(Ports.next(), 8, LOOPBACK));
         DatagramSocket udp = open(new DatagramSocket(tcp.getLocalPort(), LOOPBACK));
         tcp.setSoTimeout((int) TIMEOUT.toMillis());
         udp.setSoTimeout((int) TIMEOUT.toMillis());

@@ -43,7 +43,7 @@ public final class NameServer implements AutoCloseable {
      * Starts listening.
      *
      * @param address a local address
-     * @param port {@link #PORT}, or 0 for a free port
+     * @param port {@link #PORT}; 0 picks a port that is free for UDP, but may be in use for TCP
      * @param resolution the resolver; queries wait until it is available
      * @throws java.net.BindException if the port is in use or not permitted
      */

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.network.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
@@ -42,9 +43,9 @@ class ResolutionTest {
     void start() throws Exception {
         InetAddress here = InetAddress.ofLiteral("127.0.0.1");
         // The upstream is a cluster DNS server too, without an upstream of its own.
-        machines = NameServer.open(here, 0, CompletableFuture
+        machines = NameServer.open(here, Ports.next(), CompletableFuture
                 .completedFuture(new Resolution(zone(Map.of()), "machine", new Upstream(List::of, 53))));
-        cluster = NameServer.open(here, 0, CompletableFuture.completedFuture(
+        cluster = NameServer.open(here, Ports.next(), CompletableFuture.completedFuture(
                 new Resolution(zone(SERVICES), "me", new Upstream(() -> List.of("127.0.0.1"), machines.port()))));
     }
 
