@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -296,6 +297,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("integration")
     void anEventStreamSendsTheStateThenHeartbeatsAndChanges() throws Exception {
         try (Socket socket = open(); BufferedReader lines = stream(socket)) {
             assertThat(next(lines, "state").at("/counts/workloads").asInt()).isEqualTo(8);
@@ -311,6 +313,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("integration")
     void aStalledStreamBlocksNoOtherAndTooManyStreamsAreRejected() throws Exception {
         List<Socket> sleepers = new ArrayList<>();
         try {
