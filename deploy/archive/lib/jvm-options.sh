@@ -40,8 +40,10 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
 cluster_options="$cluster_gc $common"
 
 # One server's jobs come in short bursts. C2 and its profiling would cost more than they save. OldGenerationLimit
-# keeps the serial collector's heap in proportion to the live data.
-server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn16m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps $common
+# keeps the serial collector's heap in proportion to the live data. A run calls most of its methods only a few times, so
+# the usual compile thresholds would leave them in the interpreter for hundreds of runs.
+server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25
+  -Xms48m -Xmn16m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps $common
   -XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier0BackedgeNotifyFreqLog=10"
 
 # Whether the arguments of up name a config file and no larger cluster, and the user has chosen no collector.
