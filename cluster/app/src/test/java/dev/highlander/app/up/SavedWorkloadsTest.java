@@ -94,6 +94,17 @@ class SavedWorkloadsTest {
     }
 
     @Test
+    void aCorrectedFileIsSavedAfterARefusal() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        assertThat(deploy(one, "one", "shop.yaml", "worker")).isEmpty();
+        SharedWorkloads two = start("two");
+        assertThat(two.beginTerm()).isTrue();
+        assertThat(deploy(two, "two", "blog.yaml", "worker")).contains("cannot save");
+        assertThat(deploy(two, "two", "blog.yaml", "blog")).isEmpty();
+        assertThat(names(two)).containsExactly("worker", "blog");
+    }
+
+    @Test
     void aServerDoesNotLeadWithAnUnreadableSetUntilItIsReplaced() throws IOException {
         SharedWorkloads one = twoServersWith("old");
         client.secrets().inNamespace("kube-system").withName("highlander-workloads-default")

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <li>It reads the set from the store, and applies it.
  * <li>It publishes its report, and then reads the others'. So of servers that get the same files at once, the last sees that all agree.
  * <li>It writes what the {@link SaveRule} says, on condition that the set is unchanged, and starts over.
- * <li>It records its files as the previous state. An outage of the store keeps it from getting here.
+ * <li>It records its files as the previous state, unless their save was refused. An outage of the store keeps it from getting here.
  * </ol>
  */
 public final class SharedWorkloads implements WorkloadSupply {
@@ -54,6 +54,7 @@ public final class SharedWorkloads implements WorkloadSupply {
     /** The time that a deployment has to reach this server, before it warns. */
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final int MAX_CONFLICTS = 5;
+    private static final int MAX_SAVES = 5;
 
     private final KubernetesClient client;
     private final Server server;
@@ -68,6 +69,7 @@ public final class SharedWorkloads implements WorkloadSupply {
     private volatile SaveStatus status;
     private volatile ServerReports reports;
     private volatile boolean leads;
+    private volatile boolean synced;
     private volatile Optional<String> mismatch = Optional.empty();
 
     // Guarded by this, as are the fields below.
@@ -110,6 +112,11 @@ public final class SharedWorkloads implements WorkloadSupply {
     @Override
     public WorkloadSet current() {
         return current;
+    }
+
+    @Override
+    public boolean isKnown() {
+        return synced;
     }
 
     @Override
@@ -229,9 +236,12 @@ public final class SharedWorkloads implements WorkloadSupply {
         LoadedConfig local = accepted;
         for (int conflicts = 0;; conflicts++) {
             try {
-                if (step(local, forced)) {
-                    boolean _ = step(local, Set.of());
+                // Only a step that saves nothing brings the status up to date.
+                boolean saved = step(local, forced);
+                for (int saves = 1; saved && saves <= MAX_SAVES; saves++) {
+                    saved = step(local, Set.of());
                 }
+                synced = true;
                 return;
             } catch (KubernetesClientException e) {
                 if (e.getCode() != HttpURLConnection.HTTP_CONFLICT || conflicts == MAX_CONFLICTS) {
@@ -297,8 +307,11 @@ public final class SharedWorkloads implements WorkloadSupply {
     private boolean carryOut(SaveRule rule, Set<String> forced, SavedSet saved, LoadedConfig local) {
         Optional<SaveRule.Save> decision = rule.decide(forced);
         boolean written = decision.isPresent() && save(decision.get(), saved, local);
-        previous.set(rule.local());
-        fresh = fresh && rule.awaitsReports();
+        // After a refusal this server has missed no deployment, so its corrected files must count as an edit.
+        if (written || decision.isEmpty()) {
+            previous.set(rule.local());
+            fresh = fresh && rule.awaitsReports();
+        }
         return written;
     }
 

@@ -10,6 +10,11 @@ import java.util.function.Consumer;
 public interface WorkloadSupply {
     WorkloadSet current();
 
+    /** False until the saved workloads have been read, and this server has had the chance to save its files. */
+    default boolean isKnown() {
+        return true;
+    }
+
     /** Passes each later set to the controller. Called once, before that can lead. */
     void connect(Consumer<WorkloadSet> controller, Runnable stepDown);
 
