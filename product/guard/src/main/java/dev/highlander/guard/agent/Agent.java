@@ -27,6 +27,7 @@ import java.util.random.RandomGenerator;
  * <li>It reads the gate's clock, then acquires or renews the lease, then grants the gate that reading plus a little less than the lease's duration. So the
  * deadline passes before the lease can expire elsewhere, however long any of the three steps took.
  * <li>It acquires only for a gate that waits, and renews as long as the gate lives, also during a shutdown and while the gate gets no CPU.
+ * <li>If the acquisition took more than a third of the lease, it renews once before it lets the program start.
  * <li>It releases when the gate confirms that no process is left, or when the gate has died, which kills them. The lease of a gate that has just gone silent
  * expires.
  * <li>While renewals fail it asks the lease's witnesses, and grants in the same way what they vouch for.
@@ -244,10 +245,16 @@ public final class Agent {
             listener.starved(time.since(reportedAt));
         }
         long sent = time.nanos();
-        long deadline = deadline(sent, duration);
-        switch (lease.hold(status.id(), status.state() == State.WAITING && !retired)) {
+        Result result = hold(status);
+        // A program that started on a nearly spent lease would be stopped before its first renewal.
+        boolean startsProgram = result instanceof Result.Held && heldEpoch == 0 && status.state() == State.WAITING;
+        if (startsProgram && time.since(sent).compareTo(duration.dividedBy(3)) > 0) {
+            sent = time.nanos();
+            result = hold(status);
+        }
+        switch (result) {
             case Result.Held(long epoch, boolean stop) -> {
-                grant(new Grant(status.id(), epoch, deadline, stop || retired), sent);
+                grant(new Grant(status.id(), epoch, deadline(sent, duration), stop || retired), sent);
                 // The watchdog kills a starved gate's program early, so an outage must begin with more of the lease left.
                 dueAt = sent + renewal().toNanos() / (starved ? 2 : 1);
                 setOnWitnesses(false);
@@ -265,6 +272,10 @@ public final class Agent {
                 listener.denied(denial);
             }
         }
+    }
+
+    private Result hold(GateStatus status) throws IOException {
+        return lease.hold(status.id(), status.state() == State.WAITING && !retired);
     }
 
     /** Asks the witnesses if that is due, and returns whether it was. It takes time, so the gate's status is to be read again. */

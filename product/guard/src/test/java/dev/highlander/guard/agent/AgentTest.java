@@ -53,6 +53,18 @@ class AgentTest {
         assertThat(gate.grants.getLast().deadline()).isBetween(asked + span * 9 / 10, asked + span * 98 / 100);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10000, 0", "10010, 1"})
+    void aProgramStartsOnARenewedLeaseIfTheAcquisitionTookMoreThanAThirdOfIt(long millis, int renewals) {
+        lease.responseTime = Duration.ofMillis(millis);
+        long lastRequest = gateClock() + renewals * millis / 10;
+        report(State.WAITING, Liveness.ALIVE);
+
+        assertThat(time.since(began)).isEqualTo(lease.responseTime.multipliedBy(1 + renewals));
+        assertThat(gate.grants).singleElement().extracting(Grant::deadline)
+                .isEqualTo(lastRequest + LEASE.toMillis() / 10 * 95 / 100);
+    }
+
     @Test
     void aRestartedAgentDoesNotAcquireForAProgramThatRunsAlready() {
         report(State.RUNNING, Liveness.ALIVE);
