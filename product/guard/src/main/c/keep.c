@@ -10,6 +10,7 @@
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,6 +26,12 @@ static int listen_at(const char *path) {
         fail("cannot listen at %s: %m", path);
     }
     return listener;
+}
+
+// 0 if there is no such file.
+static ino_t inode_of(const char *path) {
+    struct stat file;
+    return lstat(path, &file) == 0 ? file.st_ino : 0;
 }
 
 // Returns true once the process has exited, and false if it is silent. A pause of the whole machine counts as one second.
@@ -73,12 +80,16 @@ int keep_main(int argc, char **argv) {
     // Renewals go before the programs, where that is allowed.
     setpriority(PRIO_PROCESS, 0, NICENESS);
     int listener = listen_at(argv[0]);
+    ino_t own_socket = inode_of(argv[0]);
     for (;;) {
         centis restart_at = now() + RESTART_INTERVAL;
         int code = run_once(listener, argv + 2);
         // After an upgrade, the command may never start again.
         if (code == 0 || ++starts_without_heartbeat > MAX_FAILED_STARTS) {
-            unlink(argv[0]);
+            // A later keeper may have replaced it.
+            if (inode_of(argv[0]) == own_socket) {
+                unlink(argv[0]);
+            }
             return code;
         }
         centis pause = restart_at - now();

@@ -171,6 +171,7 @@ final class AgentProcess implements AutoCloseable {
             if (!RootPaths.onlyRootCanChange(SOCKETS)) {
                 throw new IOException(SOCKETS + " can be changed by another account than root; delete it");
             }
+            Files.setPosixFilePermissions(SOCKETS, rootOnly); // it may have existed with another mode
             keeper = Launcher.builder(List.of("setsid", "sh", launcher.toString(), "serve", socket.toString()))
                     .redirectInput(new File("/dev/null")).redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(errors.toFile()).start();
