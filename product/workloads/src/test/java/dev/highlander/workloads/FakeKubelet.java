@@ -32,6 +32,7 @@ final class FakeKubelet {
     private final List<String> overlaps = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private boolean slowToStop;
+    private boolean silent;
     private final Set<String> unpullable = new HashSet<>(Set.of("missing"));
 
     FakeKubelet(KubernetesClient client, InstantSource clock) {
@@ -42,6 +43,11 @@ final class FakeKubelet {
     /** While set, programs that are told to stop run on. */
     void slowToStop(boolean slow) {
         slowToStop = slow;
+    }
+
+    /** While set, {@link #sync} does nothing. */
+    void silent(boolean isSilent) {
+        silent = isSilent;
     }
 
     /** From now on, no pod with this main image starts. */
@@ -63,6 +69,9 @@ final class FakeKubelet {
 
     /** Starts what is new and stops what is being deleted. A force-deleted pod's program runs on. */
     void sync() {
+        if (silent) {
+            return;
+        }
         List<Pod> pods = new ArrayList<>(client.pods().inAnyNamespace().list().getItems());
         // No agent runs here that would make a guarded replacement wait for the lease, so the old pod stops first.
         pods.sort(Comparator.comparing(pod -> !(pod.isMarkedForDeletion() && GuardedPod.isGuarded(pod.getSpec()))));
@@ -109,12 +118,16 @@ final class FakeKubelet {
         end(pod, 0, "Succeeded", "");
     }
 
+    void bind(Pod pod) {
+        client.raw(path(pod) + "/binding", "POST",
+                Map.of("apiVersion", "v1", "kind", "Binding", "metadata",
+                        Map.of("name", pod.getMetadata().getName(), "uid", pod.getMetadata().getUid()),
+                        "target", Map.of("kind", "Node", "name", "node")));
+    }
+
     private void start(Pod pod) {
         if (pod.getSpec().getNodeName() == null) {
-            client.raw(path(pod) + "/binding", "POST",
-                    Map.of("apiVersion", "v1", "kind", "Binding", "metadata",
-                            Map.of("name", pod.getMetadata().getName(), "uid", pod.getMetadata().getUid()),
-                            "target", Map.of("kind", "Node", "name", "node")));
+            bind(pod);
         }
         if (unpullable.contains(main(pod).getImage())) {
             report(pod, "Pending", "'waiting':{'reason':'ErrImagePull'}", "");
@@ -134,7 +147,8 @@ final class FakeKubelet {
             }
             end(pod, 0, "Succeeded", "");
         } else if (!new PodFacts(pod).ended()) {
-            patchStatus(pod, "{'phase':'Failed'}");
+            patchStatus(pod,
+                    "{'phase':'Failed','conditions':[{'type':'ContainersReady','status':'False','reason':'PodFailed'}]}");
         }
         client.raw(path(pod), "DELETE",
                 Map.of("gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.getMetadata().getUid())));

@@ -23,7 +23,9 @@ public enum PodNotice {
     /** The node may have started the pod; see {@link StartClaim}. */
     START_CLAIMED("StartClaimed"),
     /** A start has failed on a fork or a write of the machine, and the node retries it. */
-    START_FAILING("StartFailing");
+    START_FAILING("StartFailing"),
+    /** The node has just started, and holds the pod back until it is known to match its workload. */
+    START_HELD("StartHeld");
 
     private final String reason;
     private final String type;

@@ -12,6 +12,8 @@ public final class SharedAgent {
     /** The names of the containers, and of the programs that they install and run. */
     public static final String INSTALLER = "highlander-gate";
     public static final String AGENT = "highlander-guard";
+    /** The reason of a pod that its node has failed, because its agent kept failing before the program started. */
+    public static final String FAILED = "GuardFailed";
     private static final Set<String> NEED_OWN_JVM = Set.of("GUARD_STORE", "GUARD_JAVA_OPTS");
 
     private SharedAgent() {}

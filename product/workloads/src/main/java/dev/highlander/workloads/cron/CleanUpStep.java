@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.reconcile.Events;
+import dev.highlander.resources.custom.RunResult;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class CleanUpStep {
     /** Ten times as many would exceed the size limit of an object, and a rejected status holds up new runs. */
     private static final int MAX_LISTED = 1000;
+    /** How many Jobs stay beyond a history limit while the history cannot be written. */
+    private static final int MAX_UNRECORDED = 20;
 
     private CleanUpStep() {}
 
@@ -81,7 +84,8 @@ final class CleanUpStep {
             if (run.deleting() || !counts.test(run)) {
                 continue;
             }
-            if (kept == limit) {
+            // The history of a run is written from its Job, which the next leader needs if this one is lost.
+            if (kept >= limit && (run.isRecordedAs(RunResult::hasEnded) || kept - limit >= MAX_UNRECORDED)) {
                 return new CronAction.Delete(run.job(), "it is past the history limit");
             }
             kept++;

@@ -2,8 +2,10 @@ package dev.highlander.workloads.cron;
 
 import dev.highlander.resources.custom.RunHistory;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.List;
 
 /** One write for a cron job. */
 public sealed interface CronAction {
@@ -24,6 +26,13 @@ public sealed interface CronAction {
 
     /** Suspend a Job that an operator has asked to stop, which ends its pods. */
     record Stop(Job job) implements CronAction {}
+
+    /**
+     * Delete the pods of an outdated Job gracefully, each at the version given, and then suspend the Job.
+     *
+     * @param attempts how many attempts the Job has made so far
+     */
+    record Withdraw(Job job, List<Pod> pods, int attempts) implements CronAction {}
 
     /** Delete a Job with its pods, or a pod. */
     record Delete(HasMetadata object, String cause) implements CronAction {}

@@ -83,7 +83,8 @@ public final class CronHealth {
         if (run.isBetweenAttempts()) {
             return new Fault("RunFailing", "run " + run.runName() + ": " + RetryDelayRules.describePause(run));
         }
-        if (run.held() || run.deleting() || run.isStopRequested() || state.isRunningOrDone(run)) {
+        if (run.held() || run.deleting() || run.isStopRequested() || run.withdrawnAt() != null
+                || state.isRunningOrDone(run)) {
             return null;
         }
         List<PodFacts> pods = new ArrayList<>(state.podsOf(run));

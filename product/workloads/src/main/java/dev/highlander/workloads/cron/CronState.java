@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  * @param runs its Jobs
  * @param interrupted uids of Jobs whose pod exited with 0 because it was told to stop, beyond those whose attempts show that
  * @param defaultZone the time zone of a schedule that names none
+ * @param blockedPods uids of pods of which only an event tells that they cannot start, as after a failed mount
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
-        Instant now, ZoneId defaultZone) {
+        Instant now, ZoneId defaultZone, Set<String> blockedPods) {
     private static final ParseCache<Map.Entry<String, ZoneId>, WallClockSchedule> SCHEDULES = new ParseCache<>(256,
             inZone -> new WallClockSchedule(inZone.getKey(), inZone.getValue()));
 
@@ -49,6 +50,12 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     public CronState {
         runs = IndexedRuns.of(runs);
         pods = IndexedPods.of(pods);
+    }
+
+    /** Without knowledge of events. */
+    public CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
+            Instant now, ZoneId defaultZone) {
+        this(cron, runs, pods, history, interrupted, now, defaultZone, Set.of());
     }
 
     /** Whether the leader starts this CronJob's Jobs. Kubernetes does until the leader has taken it over. */

@@ -1,8 +1,13 @@
 package dev.highlander.workloads.cron;
 
+import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -13,68 +18,145 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The part of {@link RepairStep} for Jobs that are not running when the spec changes. A running one is left alone. */
+/**
+ * The part of {@link RepairStep} for Jobs that have not started when the spec changes. A Job that waits for admission is
+ * replaced at once. The pod of an admitted one may have started without a report, so it takes three steps:
+ *
+ * <ol>
+ * <li>Its pod is deleted, if it has no node, lacks its claim, or reports why it cannot start. Any other keeps its spec.
+ * <li>The Job is suspended, so that it creates no further pod.
+ * <li>Once the Job controller and the node have confirmed both, a new Job gets the remaining attempts. The pod counts as
+ * an attempt unless it is one of the {@link UnstartedPods}.
+ * </ol>
+ */
 final class OutdatedJobs {
     /** How long a run may take to start before a changed template replaces it. */
     private static final Duration STUCK = Duration.ofSeconds(10);
+    /** How long times that are given up wait for the nodes of other withdrawn runs, so that one warning names all. */
+    private static final Duration COMMON_WARNING = Duration.ofSeconds(30);
 
     private OutdatedJobs() {}
 
-    static boolean needsReplacement(CronState state, Run run) {
-        return run.held()
-                ? !run.isInDoubt() && isHeldOnOldSpec(state, run)
-                : isStuckOnOldSpec(state, run) && run.mayRetry();
+    static @Nullable CronAction next(CronState state) {
+        List<Run> replaceable = new ArrayList<>();
+        boolean moreWillFollow = false;
+        for (Run run : state.unfinished()) {
+            if (run.deleting() || run.isStopRequested()) {
+                continue;
+            }
+            Instant withdrawnAt = run.withdrawnAt();
+            if (isReplaceable(state, run)) {
+                replaceable.add(run);
+            } else if (withdrawnAt != null) {
+                moreWillFollow |= state.now().isBefore(withdrawnAt.plus(COMMON_WARNING));
+            } else if (mustWithdraw(state, run)) {
+                return new CronAction.Withdraw(run.job(), activePods(state, run).stream().map(PodFacts::pod).toList(),
+                        endedAttempts(run));
+            }
+        }
+        return replaceable.isEmpty() ? null : replace(state, replaceable, moreWillFollow);
+    }
+
+    private static boolean isReplaceable(CronState state, Run run) {
+        if (run.held()) {
+            return !run.isInDoubt() && isHeldOnOldSpec(state, run);
+        }
+        return run.outcome().awaitsReplacement() && state.podsOf(run).stream().allMatch(OutdatedJobs::isOver);
+    }
+
+    private static boolean isOver(PodFacts pod) {
+        return pod.ended() || (pod.ending() && hasNotReachedNode(pod.pod()));
+    }
+
+    private static boolean hasNotReachedNode(Pod pod) {
+        return pod.getSpec().getNodeName() == null || StartClaim.isMissing(pod);
+    }
+
+    private static boolean mustWithdraw(CronState state, Run run) {
+        // The condition Suspended confirms the withdrawal, so the one from the wait for admission must be gone first.
+        if (run.isSuspended() || run.hasCondition("Suspended") || run.hasCondition("Failed")) {
+            return false;
+        }
+        List<PodFacts> active = activePods(state, run);
+        if (active.isEmpty()
+                && state.podsOf(run).stream().anyMatch(pod -> UnstartedPods.isDeletedAsOutdated(pod.pod()))) {
+            return true; // only the first of the two writes has succeeded
+        }
+        return isStuckOnOldSpec(state, run) && run.mayRetry() && active.stream().allMatch(pod -> mayDelete(state, pod));
+    }
+
+    private static List<PodFacts> activePods(CronState state, Run run) {
+        return state.podsOf(run).stream().filter(pod -> !pod.ended() && !pod.ending()).toList();
+    }
+
+    /** A pod that is silent may be running, and a deletion would stop it. */
+    private static boolean mayDelete(CronState state, PodFacts pod) {
+        if (hasNotReachedNode(pod.pod()) || !PodNotice.START_HELD.messageOf(pod.pod()).isEmpty()) {
+            return true;
+        }
+        // An init container is at work, or the program has ended and the pod is about to.
+        if (Attempts.current(pod.pod()).isPresent()) {
+            return false;
+        }
+        return !pod.lastError().isEmpty() || state.blockedPods().contains(pod.pod().getMetadata().getUid());
+    }
+
+    /** Leaves out the attempt of a pod whose node has yet to report. */
+    private static int endedAttempts(Run run) {
+        RunOutcome outcome = run.outcome();
+        List<Attempt> ended = outcome.attempts().stream().filter(attempt -> attempt.result().hasEnded()).toList();
+        return new RunOutcome(run, ended).ownAttemptCount();
     }
 
     /** A scheduled run that never started counts as a late time, so that a corrected spec starts no flood. */
-    static @Nullable CronAction replace(CronState state, Run run) {
-        Instant time = lateTime(run);
-        if (time != null) {
-            String missed = whyMissed(state, time, () -> latestTime(state));
-            if (missed != null) {
+    private static @Nullable CronAction replace(CronState state, List<Run> runs, boolean moreWillFollow) {
+        // The newest Job's time is the latest, unless a later one is due.
+        Instant latest = state.due().isEmpty() ? ScheduledTimes.lastWithJob(state) : null;
+        boolean awaitsCatchUp = state.policy().catchesUpAll() && !mayCatchUp(state);
+        for (Run run : runs) {
+            Instant time = lateTime(run);
+            String missed = time == null ? null : whyMissed(state, time, latest);
+            if (time == null) {
+                return createSuccessor(state, run);
+            } else if (missed == null && !awaitsCatchUp) {
+                return state.suspended()
+                        ? new CronAction.Delete(run.job(), "the workload was suspended before the run could start")
+                        : createSuccessor(state, run);
+            } else if (missed != null && !moreWillFollow) {
                 return state.lastMissed().isBefore(time)
-                        ? ScheduledTimes.miss(state.history(), state.cursor(), missedTimes(state), missed)
+                        ? ScheduledTimes.miss(state.history(), state.cursor(), missedTimes(state, runs, latest), missed)
                         : new CronAction.Delete(run.job(), missed);
             }
-            if (state.policy().catchesUpAll() && !mayCatchUp(state)) {
-                return null;
-            }
-            if (state.suspended()) {
-                return new CronAction.Delete(run.job(), "the workload was suspended before the run could start");
-            }
         }
+        return null;
+    }
+
+    private static CronAction createSuccessor(CronState state, Run run) {
         return new CronAction.Create(RunJobs.successor(state, run),
                 "Job " + run.name() + " was not running, and the spec has changed");
     }
 
-    /** The time of a scheduled run that was admitted but never started; null for any other run. */
+    /** The time of a scheduled run that was admitted but has made no attempt; null for any other run. */
     private static @Nullable Instant lateTime(Run run) {
-        return run.held() || run.isOfBacklog() || !run.outcome().neverStarted() ? null : run.scheduledTime();
+        return run.held() || run.isOfBacklog() || run.outcome().attemptCount() > 0 ? null : run.scheduledTime();
     }
 
-    private static @Nullable String whyMissed(CronState state, Instant time, Supplier<@Nullable Instant> latest) {
+    private static @Nullable String whyMissed(CronState state, Instant time, @Nullable Instant latest) {
         String tooLate = ScheduledTimes.pastDeadline(state, time);
         if (tooLate != null || state.policy().catchesUpAll()) {
             return tooLate;
         }
-        return time.equals(latest.get()) ? null : ScheduledTimes.pastCatchUp(state, time);
-    }
-
-    /** The newest Job's time, unless a later one is due. It looks at every Job. */
-    private static @Nullable Instant latestTime(CronState state) {
-        return state.due().isEmpty() ? ScheduledTimes.lastWithJob(state) : null;
+        return time.equals(latest) ? null : ScheduledTimes.pastCatchUp(state, time);
     }
 
     /** All times that are given up, so that hundreds of stuck runs cause one warning. */
-    private static List<Instant> missedTimes(CronState state) {
-        Instant latest = latestTime(state);
+    private static List<Instant> missedTimes(CronState state, List<Run> runs, @Nullable Instant latest) {
         List<Instant> times = new ArrayList<>();
-        for (Run run : state.unfinished()) {
+        for (Run run : runs) {
             Instant time = lateTime(run);
-            if (time != null && needsReplacement(state, run) && whyMissed(state, time, () -> latest) != null) {
+            if (time != null && whyMissed(state, time, latest) != null) {
                 times.add(time);
             }
         }
@@ -82,9 +164,9 @@ final class OutdatedJobs {
         return times;
     }
 
-    /** The stuck Jobs serve as a backlog, with its limit on parallel runs. */
+    /** The withdrawn Jobs serve as a backlog, with its limit on parallel runs. */
     private static boolean mayCatchUp(CronState state) {
-        long active = state.unfinishedRetries().stream().filter(run -> !needsReplacement(state, run)).count();
+        long active = state.unfinishedRetries().stream().filter(run -> !isReplaceable(state, run)).count();
         return !state.suspended() && active < BacklogRules.MAX_PARALLEL_CATCH_UP;
     }
 

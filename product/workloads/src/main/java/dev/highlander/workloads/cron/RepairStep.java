@@ -17,6 +17,7 @@ final class RepairStep {
                 // Before repairJobs deletes the interrupted Job.
                 RepairStep::retractSuccess,
                 RepairStep::repairJobs,
+                OutdatedJobs::next,
                 RepairStep::removeRestoredPod,
                 BacklogRules::track);
     }
@@ -78,9 +79,6 @@ final class RepairStep {
         }
         if (!run.isSuspended() && run.outcome().hasUncountedSuccess(state.podsOf(run))) {
             return new CronAction.Complete(run.job());
-        }
-        if (OutdatedJobs.needsReplacement(state, run)) {
-            return OutdatedJobs.replace(state, run);
         }
         return run.held() ? null : stopSidecars(state, run);
     }

@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  * {@link AdmitStep} holds it until the pause is over. The run thus always has a Job, which keeps other runs out.
  */
 final class RetryDelayRules {
-    /** Annotation that begins with the result that the history has for the Job's run. */
-    private static final String RECORDED = "highlander.plexobject.io/recorded";
-
     private RetryDelayRules() {}
 
     /** Whether a Job's single attempt has failed before the run's deadline. */
@@ -31,10 +27,8 @@ final class RetryDelayRules {
             return false;
         }
         // A leader of version 0.6.0 ends the run here. It must not come back to life, perhaps days later.
-        String recorded = run.annotation(RECORDED);
-        boolean reportedAsEnded = Stream.of(RunResult.values())
-                .anyMatch(result -> result.isFailure() && recorded.startsWith(result.name()));
-        return !reportedAsEnded && run.outcome().result().isFailure() && !run.outcome().exceededDeadline();
+        return !run.isRecordedAs(RunResult::isFailure) && run.outcome().result().isFailure()
+                && !run.outcome().exceededDeadline();
     }
 
     /** When the Job that follows {@code old} may start; null if it need not wait. */

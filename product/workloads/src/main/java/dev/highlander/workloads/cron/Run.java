@@ -23,6 +23,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A Job of a cron job. */
@@ -31,6 +33,12 @@ public record Run(Job job) {
     public static final String RETRY_OF = RunState.PREVIOUS_JOB;
     /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
     public static final String COMPLETED = "highlander.plexobject.io/completed";
+    /** Annotation: when the Job was suspended, because it could not start and its spec had changed. */
+    public static final String WITHDRAWN = "highlander.plexobject.io/withdrawn";
+    /** Annotation: how many attempts the Job had made by then. */
+    public static final String ATTEMPTS_BEFORE_WITHDRAWAL = "highlander.plexobject.io/attempts-before-withdrawal";
+    /** Annotation that begins with the result that the history has for the Job's run. */
+    public static final String RECORDED = "highlander.plexobject.io/recorded";
     static final String BACKFILL = "highlander.plexobject.io/backfill";
     /** Annotation of the Jobs for a time of the backlog: the name of the first of them, by which the record knows them. */
     static final String FIRST_JOB = "highlander.plexobject.io/first-job";
@@ -121,6 +129,24 @@ public record Run(Job job) {
 
     boolean isSuspended() {
         return Boolean.TRUE.equals(job.getSpec().getSuspend());
+    }
+
+    /** When the leader suspended it to replace it; null if it has not. */
+    @Nullable
+    Instant withdrawnAt() {
+        return isSuspended() ? time(annotation(WITHDRAWN)) : null;
+    }
+
+    /** Whether the Job controller has confirmed the withdrawal, and so creates no further pod. */
+    boolean isWithdrawn() {
+        return withdrawnAt() != null && hasCondition("Suspended");
+    }
+
+    /** Whether the history has its run with a result of this kind. */
+    boolean isRecordedAs(Predicate<RunResult> kind) {
+        String recorded = annotation(RECORDED);
+        return Stream.of(RunResult.values())
+                .anyMatch(result -> kind.test(result) && recorded.startsWith(result.name()));
     }
 
     /** Whether an attempt is of a Job that this one repeats. */
@@ -257,6 +283,9 @@ public record Run(Job job) {
         }
         if (end == null) {
             end = time(annotation(Marks.STOP_REQUESTED));
+        }
+        if (end == null) {
+            end = withdrawnAt();
         }
         return end == null ? startedAt() : end;
     }

@@ -6,9 +6,11 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
+import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,10 @@ record RunOutcome(Run run, List<Attempt> attempts) {
     RunResult result() {
         boolean stopped = run.isStopRequested()
                 && (run.held() || (run.isSuspended() && run.hasCondition("Suspended")));
-        if (!(stopped || isComplete() || run.hasCondition("Failed")) || has(RunResult.Running)) {
+        // A withdrawn Job whose pod has succeeded after all is about to be complete.
+        boolean jobHasEnded = stopped || isComplete() || run.hasCondition("Failed")
+                || (run.isWithdrawn() && !run.hasSucceededPod());
+        if (!jobHasEnded || has(RunResult.Running) || awaitsReplacement()) {
             return run.held() && !run.isRetry() ? RunResult.Waiting : RunResult.Running;
         }
         if (has(RunResult.Succeeded) || (isComplete() && !isWronglyComplete())) {
@@ -53,6 +58,18 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         };
     }
 
+    /**
+     * Whether the Job starts no further pod only because of its withdrawal, so that its run goes on in another Job. A run
+     * that a leader has reported as failed stays so, even if proof arrives that it never started.
+     */
+    boolean awaitsReplacement() {
+        boolean endedByWithdrawal = run.isWithdrawn()
+                || (jobReason().equals("BackoffLimitExceeded") && !UnstartedPods.of(run.job()).isEmpty());
+        return endedByWithdrawal && !isComplete() && !run.hasSucceededPod() && !has(RunResult.Succeeded)
+                && !has(RunResult.Running) && !exceededDeadline() && run.mayRetry()
+                && !run.isRecordedAs(RunResult::isFailure);
+    }
+
     boolean exceededDeadline() {
         return jobReason().equals("DeadlineExceeded");
     }
@@ -80,13 +97,14 @@ record RunOutcome(Run run, List<Attempt> attempts) {
 
     /** The attempts of this Job and of those that it repeats, including any that no controller has seen. */
     int attemptCount() {
-        return run.earlierAttempts() + Math.max(ownAttempts().size(), failedPods() + (run.hasSucceededPod() ? 1 : 0));
+        return run.earlierAttempts() + ownAttemptCount();
     }
 
-    /** Whether no attempt is known to have started a container, as with an image that cannot be pulled. */
-    boolean neverStarted() {
-        return attempts.size() == attemptCount() && attempts.stream().allMatch(attempt -> attempt.result().hasEnded()
-                && attempt.exitCode() < 0 && attempt.cause() != Attempt.Cause.NodeLost);
+    int ownAttemptCount() {
+        // The Job counts an unstarted pod only after a while. Until then, the count from before its deletion holds.
+        String before = run.annotation(Run.ATTEMPTS_BEFORE_WITHDRAWAL);
+        int counted = failedPods() + (run.hasSucceededPod() ? 1 : 0);
+        return Math.max(Math.max(ownAttempts().size(), counted), RunState.parseCount(before));
     }
 
     /** When the last attempt ended, if the run ended with it; otherwise when the Job did. */
@@ -123,8 +141,12 @@ record RunOutcome(Run run, List<Attempt> attempts) {
         return attempts.stream().anyMatch(attempt -> attempt.result() == result);
     }
 
+    /** The pods that the Job has counted as failed, or is about to, apart from those that never started. */
     private int failedPods() {
-        return requireNonNullElse(run.status().getFailed(), 0);
+        UncountedTerminatedPods uncounted = run.status().getUncountedTerminatedPods();
+        int failed = requireNonNullElse(run.status().getFailed(), 0)
+                + (uncounted == null ? 0 : uncounted.getFailed().size());
+        return Math.max(0, failed - UnstartedPods.of(run.job()).size());
     }
 
     private String jobReason() {

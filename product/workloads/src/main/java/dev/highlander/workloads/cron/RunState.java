@@ -41,9 +41,8 @@ record RunState(String previousJob, String name, @Nullable Instant waitingSince,
         if (stored.annotation(PREVIOUS_JOB).isEmpty()) {
             return FIRST_JOB;
         }
-        String attempts = stored.annotation(ATTEMPTS);
         return new RunState(stored.annotation(PREVIOUS_JOB), stored.annotation(NAME), time(stored, WAITING_SINCE),
-                time(stored, STARTED_AT), COUNT.matcher(attempts).matches() ? Integer.parseInt(attempts) : 0,
+                time(stored, STARTED_AT), parseCount(stored.annotation(ATTEMPTS)),
                 List.of(stored.annotation(ATTEMPT_IDS).split(",", -1)), time(stored, NOT_BEFORE));
     }
 
@@ -68,6 +67,11 @@ record RunState(String previousJob, String name, @Nullable Instant waitingSince,
                 NOT_BEFORE, Objects.toString(notBefore, "")));
         annotations.values().removeIf(String::isEmpty);
         return annotations;
+    }
+
+    /** 0 for an annotation that is missing or was edited. */
+    static int parseCount(String annotation) {
+        return COUNT.matcher(annotation).matches() ? Integer.parseInt(annotation) : 0;
     }
 
     private static @Nullable Instant time(MarkedObject stored, String annotation) {

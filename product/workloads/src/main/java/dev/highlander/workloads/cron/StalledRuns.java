@@ -49,7 +49,8 @@ final class StalledRuns {
 
     /** The message stays the same while the run lasts, so that it causes no further writes of the status. */
     static @Nullable Fault overdue(CronState state, Run run, Supplier<Optional<Duration>> longestSuccess) {
-        if (run.held() || run.deleting() || run.isStopRequested() || run.hasSucceededPod() || hasDeadline(run)) {
+        if (run.held() || run.deleting() || run.isStopRequested() || run.hasSucceededPod() || hasDeadline(run)
+                || run.outcome().awaitsReplacement()) {
             return null;
         }
         Duration lasted = Duration.between(run.startedAt(), state.now());

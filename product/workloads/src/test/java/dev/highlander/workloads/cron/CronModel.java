@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.Workloads;
 import dev.highlander.workloads.internal.kinds.cron.Backfill;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
+import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -27,8 +32,11 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** One cron job with its Jobs and pods in memory, to test the rules without an API server. It starts at 12:00:30. */
 final class CronModel {
@@ -41,6 +49,14 @@ final class CronModel {
     RunHistory history = RunHistory.EMPTY;
     CronJob cron = new CronJob();
     boolean mayAdmit = true;
+    /** Whether each run that has ended is written to the history at once. */
+    boolean recordsRuns = true;
+    /** The Jobs that were deleted before their run had ended or had another Job. */
+    final List<Job> givenUp = new ArrayList<>();
+    /** The pods that an event reports as unable to start. */
+    final Set<String> blockedPods = new HashSet<>();
+    /** The last versions of the pods that are gone, as the leader's watch has shown them. */
+    final List<Pod> removedPods = new ArrayList<>();
     private int uids;
 
     CronModel(String fields) {
@@ -58,7 +74,26 @@ final class CronModel {
     }
 
     CronState state() {
-        return new CronState(cron, jobs.stream().map(Run::new).toList(), pods, history, Set.of(), now, ZoneOffset.UTC);
+        IndexedPods present = IndexedPods.of(pods);
+        List<Run> runs = jobs.stream().map(job -> new Run(withAttempts(job, present))).toList();
+        return new CronState(cron, runs, present, history, Set.of(), now, ZoneOffset.UTC, blockedPods);
+    }
+
+    /** Adds what the informer cache knows of the pods that were deleted. */
+    private Job withAttempts(Job job, IndexedPods present) {
+        List<Attempt> attempts = new ArrayList<>();
+        Set<String> unstarted = new HashSet<>();
+        List<Pod> removed = removedPods.stream().filter(pod -> pod.hasOwnerReferenceFor(job)).toList();
+        for (Pod pod : Stream.concat(present.ownedBy(job).filter(Pod::isMarkedForDeletion), removed.stream())
+                .toList()) {
+            for (Attempt attempt : Attempts.includingUnreported(pod, Optional.of(job))) {
+                attempts.add(removed.contains(pod) ? Attempts.afterRemoval(attempt) : attempt);
+            }
+            if (UnstartedPods.includes(pod)) {
+                unstarted.add(pod.getMetadata().getUid());
+            }
+        }
+        return UnstartedPods.with(JobAttempts.with(job, attempts.stream()), unstarted);
     }
 
     /** Lets the rules act once in each minute. */
@@ -77,9 +112,10 @@ final class CronModel {
 
     /** Carries out the next action, and returns whether there was one. */
     boolean step() {
-        CronAction action = CronRules.decide(state(), mayAdmit).orElse(null);
+        CronState state = state();
+        CronAction action = CronRules.decide(state, mayAdmit).orElse(null);
         if (action == null) {
-            return false;
+            return recordsRuns && recordRun(state);
         }
         switch (action) {
             case CronAction.Save(RunHistory saved) -> history = saved;
@@ -91,13 +127,50 @@ final class CronModel {
             case CronAction.Admit(Job job) -> admitted.add(suspend(job, false, Marks.ADMITTED));
             case CronAction.Complete(Job job) -> suspend(job, true, Run.COMPLETED);
             case CronAction.Stop(Job job) -> end(suspend(job, true, Marks.STOP_REQUESTED), "Suspended", "");
+            case CronAction.Withdraw(Job job, List<Pod> outdated, int attempts) -> withdraw(job, outdated, attempts);
             case CronAction.Delete(HasMetadata job, String _) -> {
+                if (job instanceof Job deleted && !new Run(deleted).finished() && !state.isRepeated(new Run(deleted))) {
+                    givenUp.add(deleted);
+                }
                 jobs.removeIf(each -> each.getMetadata().getUid().equals(job.getMetadata().getUid()));
                 pods.removeIf(pod -> pod.equals(job) || pod.hasOwnerReferenceFor(job));
             }
             case CronAction.Publish(CronJobStatus status) -> cron.setStatus(status);
         }
         return true;
+    }
+
+    /** Returns whether there was a run to record. */
+    private boolean recordRun(CronState state) {
+        for (Run run : state.runs()) {
+            if (run.recorded().result().hasEnded() && run.annotation(Run.RECORDED).isEmpty()) {
+                stored(run.job()).getMetadata().getAnnotations().put(Run.RECORDED, run.recorded().result().name());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The pods stay until their server confirms their end, but the Job controller confirms the suspension at once. */
+    private void withdraw(Job decided, List<Pod> outdated, int attempts) {
+        for (Pod pod : outdated) {
+            pod.getMetadata().getAnnotations().put(UnstartedPods.OUTDATED, "true");
+            pod.getMetadata().setDeletionTimestamp(now.toString());
+        }
+        Job job = suspend(stored(decided), true, Run.WITHDRAWN);
+        job.getMetadata().getAnnotations().put(Run.ATTEMPTS_BEFORE_WITHDRAWAL, Integer.toString(attempts));
+        addCondition(job, "Suspended", "JobSuspended");
+    }
+
+    void addCondition(Job job, String type, String reason) {
+        job.setStatus(new JobStatusBuilder(job.getStatus()).addNewCondition().withType(type).withStatus("True")
+                .withReason(reason).withLastTransitionTime(now.toString()).endCondition().build());
+    }
+
+    private Job stored(Job decided) {
+        return jobs.stream().filter(job -> job.getMetadata().getUid().equals(decided.getMetadata().getUid()))
+                .findFirst()
+                .orElseThrow();
     }
 
     void create(Job job) {

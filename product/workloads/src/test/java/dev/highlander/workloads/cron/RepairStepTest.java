@@ -37,6 +37,29 @@ class RepairStepTest {
     }
 
     @Test
+    void aJobIsPrunedOnlyAfterItsRunIsInTheHistory() {
+        model.edit("schedule: '1 * * * *', image: app, successfulJobsHistoryLimit: 0");
+        model.recordsRuns = false;
+        model.succeed();
+        assertThat(model.jobs).containsExactly(job);
+
+        model.recordsRuns = true;
+        model.settle();
+        assertThat(model.jobs).isEmpty();
+    }
+
+    @Test
+    void jobsDoNotPileUpWhileTheHistoryCannotBeWritten() {
+        model.recordsRuns = false;
+        for (int run = 0; run < 30; run++) {
+            model.succeed();
+            model.now = model.now.plusSeconds(3600);
+            model.settle();
+        }
+        assertThat(model.state().runs()).filteredOn(Run::finished).hasSize(3 + 20);
+    }
+
+    @Test
     void aSuccessWhosePodIsLostBeforeKubernetesCountsItIsNotRetried() {
         recordAttempt(job, RunResult.Succeeded);
         model.pods.clear();

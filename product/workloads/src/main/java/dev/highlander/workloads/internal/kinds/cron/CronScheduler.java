@@ -18,6 +18,7 @@ import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.apply.Supervision;
 import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
@@ -115,7 +116,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             Optional<WorkloadRecord> record = records.record(snapshot.key());
             List<Run> runs = cache.withAttempts(jobs, pods).stream().map(Run::new).toList();
             RunHistory history = records.cronHistory(snapshot.key(), record, cron);
-            CronState state = new CronState(cron, runs, pods, history, Set.of(), clock.instant(), cached.defaultZone());
+            CronState state = new CronState(cron, runs, pods, history, Set.of(), clock.instant(), cached.defaultZone(),
+                    cached.blockedPods());
             if (previous != null && mustRelistPods(previous, state)) {
                 break;
             }
@@ -136,7 +138,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             }
             refusals.reset(snapshot.key());
             boolean jobIsTerminating = result instanceof Job && result.isMarkedForDeletion();
-            if (removesPods(action) && !jobIsTerminating) {
+            if (removesPods(action) && !jobIsTerminating && !(action instanceof CronAction.Withdraw)) {
                 break; // the pods have to be listed again
             }
             if (result instanceof Job job) {
@@ -151,15 +153,17 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     /**
-     * An action that removes pods outdates their list. It still serves for deleting more Jobs, as when a corrected spec
-     * replaces many stuck runs.
+     * An action that removes pods outdates their list. It still serves for withdrawing or deleting more Jobs, as when a
+     * corrected spec replaces many stuck runs.
      */
     private static boolean mustRelistPods(CronAction previous, CronState state) {
         if (!removesPods(previous)) {
             return false;
         }
         CronAction next = CronRules.decide(state).orElse(null);
-        return !(next instanceof CronAction.Delete(Job _, String _));
+        return previous instanceof CronAction.Withdraw
+                ? !(next instanceof CronAction.Withdraw)
+                : !(next instanceof CronAction.Delete(Job _, String _));
     }
 
     /** Returns when to try again; empty if there is an action, and it can be applied now. */
@@ -212,7 +216,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     private static boolean removesPods(CronAction action) {
         return action instanceof CronAction.Delete || action instanceof CronAction.Complete
-                || action instanceof CronAction.Stop;
+                || action instanceof CronAction.Stop || action instanceof CronAction.Withdraw;
     }
 
     /** A time that is late may have been started or given up by a write that the cache does not show yet, as after an outage. */
@@ -273,6 +277,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                     Reason.Completed, "its main container has succeeded, so it is suspended to stop its sidecars");
             case CronAction.Stop(Job job) -> recordEvent(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
                     Reason.Stopping, "stopped on request");
+            case CronAction.Withdraw withdrawal -> withdraw(state, withdrawal);
             case CronAction.Delete(HasMetadata object, String cause) ->
                 recordEvent(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
             case CronAction.Publish(CronJobStatus status) ->
@@ -292,8 +297,25 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         return state.cron();
     }
 
-    private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now) {
+    /** A pod that has been scheduled, claimed or started since it was listed makes this conflict, and stays. */
+    private HasMetadata withdraw(CronState state, CronAction.Withdraw withdrawal) {
+        for (Pod pod : withdrawal.pods()) {
+            ObjectNode mark = JSON.createObjectNode();
+            mark.withObject("/metadata/annotations").put(UnstartedPods.OUTDATED, "true");
+            leader.api().delete(leader.api().patchPod(pod, mark));
+        }
         ObjectNode patch = JSON.createObjectNode();
+        patch.withObject("/metadata/annotations").put(Run.ATTEMPTS_BEFORE_WITHDRAWAL,
+                Integer.toString(withdrawal.attempts()));
+        return recordEvent(state, suspend(withdrawal.job(), true, Run.WITHDRAWN, state.now(), patch), Reason.Withdrawn,
+                "it cannot start, and the spec has changed; it is replaced once its pods have ended");
+    }
+
+    private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now) {
+        return suspend(job, suspended, timeAnnotation, now, JSON.createObjectNode());
+    }
+
+    private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now, ObjectNode patch) {
         patch.putObject("spec").put("suspend", suspended)
                 .put("activeDeadlineSeconds", job.getSpec().getActiveDeadlineSeconds())
                 .put("parallelism", job.getSpec().getParallelism());

@@ -30,6 +30,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,17 @@ public final class CronStrategy implements KindStrategy {
                 .filter(CronState::isScheduledByLeader)
                 .map(cron -> new CronState(cron, observed.jobs().stream().map(Run::new).toList(), observed.pods(),
                         snapshot.history(),
-                        Set.of(), snapshot.now(), ZoneId.systemDefault()));
+                        Set.of(), snapshot.now(), ZoneId.systemDefault(), blockedPods(observed)));
+    }
+
+    private static Set<String> blockedPods(Snapshot.Observed observed) {
+        Set<String> uids = new HashSet<>();
+        for (Pod pod : observed.pods()) {
+            if (new PodFacts(pod).phase().equals("Pending") && observed.warning().apply(pod).isPresent()) {
+                uids.add(pod.getMetadata().getUid());
+            }
+        }
+        return uids;
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
@@ -87,6 +88,27 @@ public final class Attempts {
         List<Attempt> all = new ArrayList<>(2);
         attempts.previous(current.isPresent()).ifPresent(all::add);
         current.ifPresent(all::add);
+        return Collections.unmodifiableList(all);
+    }
+
+    /**
+     * The same for counting the attempts of a run. Silence is no proof, so a pod that is being deleted has an attempt until
+     * its node reports how it has ended.
+     */
+    public static List<Attempt> includingUnreported(Pod pod, Optional<Job> job) {
+        List<Attempt> reported = of(pod, job);
+        if (!pod.isMarkedForDeletion() || pod.getSpec().getNodeName() == null || StartClaim.isWithdrawn(pod)) {
+            return reported;
+        }
+        Attempts attempts = new Attempts(pod, job);
+        if (attempts.pod.ended() || attempts.current().isPresent()) {
+            return reported;
+        }
+        boolean awaitsRestart = attempts.containerStatus.flatMap(status -> exit(status.getLastState())).isPresent();
+        List<Attempt> all = new ArrayList<>(reported);
+        all.add(attempts.createAttempt(attempts.restarts + (awaitsRestart ? 1 : 0), "", "", NO_EXIT_CODE)
+                .with(RunResult.Running, Cause.None, "its pod is being deleted, and node " + pod.getSpec().getNodeName()
+                        + " has yet to report whether the program has started"));
         return Collections.unmodifiableList(all);
     }
 
@@ -172,11 +194,18 @@ public final class Attempts {
     }
 
     private Optional<Attempt> current() {
-        if (StartClaim.isWithdrawn(pod.pod())) {
+        if (StartClaim.isWithdrawn(pod.pod()) || UnstartedPods.includes(pod.pod())) {
             return Optional.empty();
         }
         ContainerState state = containerStatus.map(ContainerStatus::getState).orElse(null);
         Optional<ContainerStateTerminated> end = exit(state);
+        if (SharedAgent.FAILED.equals(pod.status().getReason())) {
+            // Any exit is that of the gate, which the node has stopped.
+            Attempt failed = createAttempt(restarts, "", end.map(ContainerStateTerminated::getFinishedAt).orElse(""),
+                    NO_EXIT_CODE);
+            return Optional.of(addServerToMessage(
+                    failed.with(RunResult.Failed, Cause.StartFailed, text(pod.status().getMessage()))));
+        }
         Optional<Attempt> ended = end.isPresent()
                 ? Optional.of(classifyExit(end.get(), restarts))
                 : findEndWithoutExit();
@@ -231,7 +260,9 @@ public final class Attempts {
     private Optional<Attempt> findEndWithoutExit() {
         ContainerStatus status = containerStatus.orElse(null);
         boolean hasExitedBefore = status != null && exit(status.getLastState()).isPresent();
-        boolean deletedBeforeAnyExit = pod.pod().isMarkedForDeletion() && !hasExitedBefore;
+        // An outdated pod counts only if its node does not confirm that it never started.
+        boolean deletedBeforeAnyExit = pod.pod().isMarkedForDeletion() && !hasExitedBefore
+                && !UnstartedPods.isDeletedAsOutdated(pod.pod());
         if (!pod.ended() && !deletedBeforeAnyExit) {
             return Optional.empty();
         }
@@ -379,7 +410,7 @@ public final class Attempts {
         return pod.containerStatus(pod.mainName());
     }
 
-    private static boolean hasRunBefore(ContainerStatus container) {
+    static boolean hasRunBefore(ContainerStatus container) {
         return restartCount(container) > 0 || exit(container.getLastState()).isPresent();
     }
 

@@ -14,6 +14,7 @@ import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.Renderer;
@@ -33,12 +34,14 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -211,10 +214,15 @@ public final class InformerCache {
     }
 
     private Job addAttempts(Job job, IndexedPods present) {
-        Stream<Attempt> watched = exits.attempts(job, this::explain);
-        Stream<Attempt> ofPresentPods = present.ownedBy(job)
-                .flatMap(pod -> Attempts.of(explain(pod), Optional.of(job)).stream());
-        return JobAttempts.with(job, Stream.concat(watched, ofPresentPods));
+        List<Attempt> attempts = new ArrayList<>(exits.attempts(job, this::explain).toList());
+        Set<String> unstarted = new HashSet<>(exits.unstartedPods(job));
+        for (Pod pod : present.ownedBy(job).toList()) {
+            attempts.addAll(Attempts.includingUnreported(explain(pod), Optional.of(job)));
+            if (UnstartedPods.includes(pod)) {
+                unstarted.add(pod.getMetadata().getUid());
+            }
+        }
+        return UnstartedPods.with(JobAttempts.with(job, attempts.stream()), unstarted);
     }
 
     /** The cached instance of a Job that was read from the API server, if it is of the same version. That saves its memory. */

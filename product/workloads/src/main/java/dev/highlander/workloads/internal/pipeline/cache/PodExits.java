@@ -6,6 +6,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -34,6 +36,8 @@ public final class PodExits implements ResourceEventHandler<Pod> {
     private final Map<WorkloadKey, Pod> completed = new ConcurrentHashMap<>();
     /** By the uid of a Job and the id of an attempt. The inner maps are never changed. */
     private final Map<String, Map<String, Observation>> attempts = new ConcurrentHashMap<>();
+    /** By the uid of a Job, those of its {@link UnstartedPods}. */
+    private final Map<String, Set<String>> unstarted = new ConcurrentHashMap<>();
 
     /** The last attempt of the pod that each workload of another kind lost last. Guarded by this. */
     private final SequencedMap<WorkloadKey, Attempt> ofRemovedPods = new LinkedHashMap<>();
@@ -53,9 +57,14 @@ public final class PodExits implements ResourceEventHandler<Pod> {
     /** The attempts of a Job's present and past pods. */
     Stream<Attempt> attempts(Job job, UnaryOperator<Pod> explain) {
         return attempts.getOrDefault(job.getMetadata().getUid(), Map.of()).entrySet().stream()
-                .flatMap(seen -> Attempts.of(explain.apply(seen.getValue().pod), Optional.of(job)).stream()
+                .flatMap(seen -> Attempts.includingUnreported(explain.apply(seen.getValue().pod), Optional.of(job))
+                        .stream()
                         .filter(attempt -> attempt.id().equals(seen.getKey()))
                         .map(attempt -> seen.getValue().removed ? Attempts.afterRemoval(attempt) : attempt));
+    }
+
+    Set<String> unstartedPods(Job job) {
+        return unstarted.getOrDefault(job.getMetadata().getUid(), Set.of());
     }
 
     public synchronized Optional<Attempt> ofRemovedPod(WorkloadKey key) {
@@ -68,6 +77,7 @@ public final class PodExits implements ResourceEventHandler<Pod> {
 
     void forgetJob(String uid) {
         attempts.remove(uid);
+        unstarted.remove(uid);
     }
 
     @Override
@@ -109,6 +119,11 @@ public final class PodExits implements ResourceEventHandler<Pod> {
             return;
         }
         for (OwnerReference job : pod.getMetadata().getOwnerReferences()) {
+            // First, so that no reader finds neither the attempt nor the proof that there was none.
+            if (UnstartedPods.includes(pod)) {
+                unstarted.computeIfAbsent(job.getUid(), _ -> ConcurrentHashMap.newKeySet())
+                        .add(pod.getMetadata().getUid());
+            }
             attempts.compute(job.getUid(), (_, known) -> updated(requireNonNullElse(known, Map.of()), pod, removed));
             if (removed && jobIsGone.test(pod)) {
                 forgetJob(job.getUid());
@@ -120,7 +135,7 @@ public final class PodExits implements ResourceEventHandler<Pod> {
         Map<String, Observation> next = new LinkedHashMap<>(known);
         next.values()
                 .removeIf(seen -> !seen.ended && seen.pod.getMetadata().getUid().equals(pod.getMetadata().getUid()));
-        for (Attempt attempt : Attempts.of(pod, Optional.empty())) {
+        for (Attempt attempt : Attempts.includingUnreported(pod, Optional.empty())) {
             // A deletion does not change the outcome of an attempt that had ended.
             next.merge(attempt.id(), new Observation(pod, attempt.result().hasEnded(), removed),
                     (ended, later) -> pod.isMarkedForDeletion() || !later.ended ? ended : later);

@@ -19,6 +19,7 @@ import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.LogTail;
 import dev.highlander.workloads.internal.pipeline.apply.StaleEpochException;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -45,7 +46,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RunRecorder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RunRecorder.class);
-    private static final String RECORDED = "highlander.plexobject.io/recorded";
     private static final int WORKERS = 4;
     private static final Duration AFTER_CONFLICT = Duration.ofMillis(200);
     private static final Duration AFTER_ERROR = Duration.ofSeconds(30);
@@ -96,16 +96,17 @@ public final class RunRecorder implements AutoCloseable {
     }
 
     static boolean isUnrecorded(Job job) {
-        return !digest(job).equals(new MarkedObject(job).annotation(RECORDED));
+        return !digest(job).equals(new MarkedObject(job).annotation(Run.RECORDED));
     }
 
     /** Empty until something has ended, so that the start of a run costs no write. */
     private static String digest(Job job) {
         RecordedRun run = new Run(job).recorded();
         List<Attempt> ended = run.attempts().stream().filter(attempt -> attempt.result().hasEnded()).toList();
-        return ended.isEmpty() && !run.result().hasEnded()
+        String unstarted = new MarkedObject(job).annotation(UnstartedPods.ANNOTATION);
+        return ended.isEmpty() && unstarted.isEmpty() && !run.result().hasEnded()
                 ? ""
-                : run.result() + "-" + Integer.toHexString(ended.toString().hashCode());
+                : run.result() + "-" + Integer.toHexString((ended + unstarted).hashCode());
     }
 
     private Outcome reconcile(WorkloadKey key) {
@@ -169,8 +170,11 @@ public final class RunRecorder implements AutoCloseable {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         ObjectNode annotations = patch.withObject("/metadata/annotations").put(JobAttempts.ANNOTATION,
                 JobAttempts.toStore(job));
+        if (!UnstartedPods.of(job).isEmpty()) {
+            annotations.put(UnstartedPods.ANNOTATION, new MarkedObject(job).annotation(UnstartedPods.ANNOTATION));
+        }
         if (stored) {
-            annotations.put(RECORDED, digest(job));
+            annotations.put(Run.RECORDED, digest(job));
         }
         live.stream().filter(each -> each.getMetadata().getUid().equals(job.getMetadata().getUid())).findFirst()
                 .ifPresent(each -> leader.api().patch(each, patch));

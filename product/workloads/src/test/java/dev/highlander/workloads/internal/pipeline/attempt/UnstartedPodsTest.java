@@ -1,0 +1,68 @@
+package dev.highlander.workloads.internal.pipeline.attempt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class UnstartedPodsTest {
+    private static final String WAITING = "state: {waiting: {reason: ImagePullBackOff}}";
+    private static final String UNKNOWN = "state: {terminated: {reason: ContainerStatusUnknown, exitCode: 137}}";
+    private static final String BY_NODE = "conditions: [{type: ContainersReady, status: 'False', reason: PodFailed}]";
+
+    static Stream<Arguments> lastStatuses() {
+        return Stream.of(
+                Arguments.of("the embedded node confirms", true, "phase: Failed, " + BY_NODE, WAITING),
+                Arguments.of("a kubelet confirms", true, "phase: Failed", UNKNOWN),
+                Arguments.of("a kubelet confirms a pod that has not initialized", true,
+                        "phase: Failed, initContainerStatuses: [{name: init, " + UNKNOWN + "}]", WAITING),
+                Arguments.of("an init container has succeeded", true,
+                        "phase: Failed, initContainerStatuses: [{name: init, containerID: a, state: {terminated: {exitCode: 0}}}]",
+                        UNKNOWN),
+                Arguments.of("the node is silent", false, "phase: Pending", WAITING),
+                Arguments.of("the garbage collector has failed it", false, "phase: Failed", WAITING),
+                Arguments.of("the node cannot tell", false, "phase: Failed, reason: MayHaveStarted, " + BY_NODE,
+                        WAITING),
+                Arguments.of("a kubelet has lost the container", false, "phase: Failed, " + BY_NODE,
+                        "containerID: a, " + UNKNOWN),
+                Arguments.of("it has run before", false, "phase: Failed, " + BY_NODE,
+                        WAITING + ", lastState: {terminated: {exitCode: 1}}"),
+                Arguments.of("it has started after all", false, "phase: Failed, " + BY_NODE,
+                        "state: {terminated: {exitCode: 143}}"),
+                Arguments.of("an init container was stopped", false,
+                        "phase: Failed, initContainerStatuses: [{name: init, state: {terminated: {exitCode: 143}}}], "
+                                + BY_NODE,
+                        WAITING));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("lastStatuses")
+    void aDeletedPodIsAnAttemptUnlessItsNodeConfirmsThatItNeverStarted(String situation, boolean unstarted,
+            String status, String main) {
+        Pod pod = deletedPod(status, main);
+        assertThat(UnstartedPods.includes(pod)).as(situation).isEqualTo(unstarted);
+        assertThat(Attempts.includingUnreported(pod, Optional.empty()).isEmpty()).isEqualTo(unstarted);
+    }
+
+    @Test
+    void aPodThatSomebodyElseHasDeletedCountsAsOnKubernetes() {
+        Pod pod = deletedPod("phase: Failed, " + BY_NODE, WAITING);
+        pod.getMetadata().getAnnotations().clear();
+        assertThat(UnstartedPods.includes(pod)).isFalse();
+        assertThat(Attempts.includingUnreported(pod, Optional.empty())).hasSize(1);
+    }
+
+    private static Pod deletedPod(String status, String main) {
+        return new KubernetesSerialization().unmarshal("""
+                metadata: {name: p, uid: p, deletionTimestamp: "2027-03-01T12:00:00Z", annotations: {%s: "true"}}
+                spec: {nodeName: one, initContainers: [{name: init}], containers: [{name: main}]}
+                status: {%s, containerStatuses: [{name: main, %s}]}
+                """.formatted(UnstartedPods.OUTDATED, status, main), Pod.class);
+    }
+}
