@@ -46,7 +46,7 @@ reasons:
     FailedMount: ["a volume cannot be mounted", "create the Secret, ConfigMap or claim that the message names"]
     Gone: ["its pods are gone, and another finalizer holds the custom resource", "see `metadata.finalizers`"]
     GuardedPodsRemain: ["an injected object has lost its guard, and its unguarded pods wait for the guarded ones", "inject it again, or [remove the guard](../guard/inject.md#removing-the-guard) properly"]
-    GuardStuck: ["the agent or gate of a labelled or injected pod cannot start, or an unready pod holds up the removal of the guard", "follow the message, then delete the pod"]
+    GuardStuck: ["the agent or gate of a run, or of a labelled or injected pod, cannot start, or an unready pod holds up the removal of the guard", "follow the message, then delete the pod"]
     GuardUnavailable: ["the guard's Lease, account or role cannot be written or read", "the message has the error; run `highlander doctor`"]
     HolderNotReady: ["a service's pod holds the lease, and gets no traffic until its program is ready", "if that lasts, check its log and its readiness probe"]
     ImageUnreadable: ["the entry point of a guarded image cannot be read", "set `command`, or [allow the registry](../guard/programs.md#without-a-command)"]
@@ -74,6 +74,7 @@ reasons:
     ProcessesRemain: ["a condition of a run's pod: the command of a host program has exited, and the run waits for its background processes", "`highlander runs NAME` names their PIDs; `highlander stop NAME` ends them"]
     StartClaimed: ["a condition of a pod with `failover`: its server has [claimed](../controller/failover.md#which-server) it, so it counts as an attempt", "nothing"]
     StartFailing: ["a condition of a pod: its start has failed on a fork or a write of its server, and is [retried](../controller/host-programs.md#when-the-server-cannot-start-it)", "repair what the message names"]
+    StartHeld: ["a condition of a pod: its server has just started, and [waits](../controller/host-programs.md#after-a-stop-of-the-server) until the workloads in force are applied", "if that lasts, check with `highlander status` that a controller leads"]
     ReadingImage: ["the entry point of a guarded image is being read from its registry"]
     ReadinessTimeout: ["it was not ready within `readinessTimeout`", "check its log and its health check, or raise the timeout"]
     ReconcileError: ["the controller failed to reconcile it, and retries", "the message has the error; run `highlander doctor`"]
@@ -153,7 +154,7 @@ events:
     Updated: ["an object was changed to match the spec"]
     DetachRequested: ["Warning: the leader has asked Kubernetes to [detach](../guard/volumes.md#how-a-volume-moves) a volume from a lost node", "check that node"]
     VolumeDetached: ["Warning: a volume was [detached](../guard/volumes.md#how-a-volume-moves) from a lost node, and the new pod has mounted it", "check that node"]
-    Withdrawn: ["a silent or broken server had not started a program with `failover`, so another takes it", "check that server"]
+    Withdrawn: ["a silent or broken server had not started a program with `failover`, so another takes it; or a run that cannot start is about to get a changed spec", "in the first case, check that server"]
 timeline:
   title: Reasons in a workload's timeline
   column: reason

@@ -11,6 +11,7 @@ import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.AppliedWorkloads;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.ControllerContext.Access;
 import dev.highlander.workloads.internal.LeaderTerm;
@@ -352,6 +353,11 @@ public final class WorkloadController implements AutoCloseable {
     public RolloutRules progress(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
         return new RolloutRules(snapshot, context.reports.of(key).status());
+    }
+
+    /** Which pods the declared workloads still want, once {@link #synced}. The result's type is no API. */
+    public AppliedWorkloads applied() {
+        return new AppliedWorkloads(context.snapshots, context.cache, new ApiReader(context.client));
     }
 
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */

@@ -48,6 +48,7 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ManagerSettings;
 import dev.highlander.sharding.manager.ShardManager;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -64,6 +65,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,13 +112,15 @@ final class EmbeddedCluster implements AutoCloseable {
     /**
      * Starts all components. After a failure, those already started are closed.
      *
+     * @param held the pods that this host's node must not start yet
      * @throws UserError if the port is in use or the directory is unusable
      */
-    static EmbeddedCluster start(DataDirectory directory, ClusterOptions options, TimeSource time, InstantSource clock)
+    static EmbeddedCluster start(DataDirectory directory, ClusterOptions options, Predicate<Pod> held, TimeSource time,
+            InstantSource clock)
             throws IOException, InterruptedException {
         Closing closing = new Closing();
         try {
-            return start(closing, directory, options, time, clock);
+            return start(closing, directory, options, held, time, clock);
         } catch (StoreException e) {
             closing.close();
             throw new UserError(e.getMessage() == null ? e.toString() : e.getMessage());
@@ -146,7 +150,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
     /** Runs independent steps in parallel, to start faster. */
     private static EmbeddedCluster start(Closing closing, DataDirectory directory, ClusterOptions options,
-            TimeSource time, InstantSource clock) throws IOException, InterruptedException {
+            Predicate<Pod> held, TimeSource time, InstantSource clock) throws IOException, InterruptedException {
         try (Aside aside = new Aside()) {
             Future<ContainerRuntime> runtime = aside.begin(
                     () -> closing.add("runtime",
@@ -201,7 +205,7 @@ final class EmbeddedCluster implements AutoCloseable {
                     client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
 
             Nodes nodes = closing.add("nodes",
-                    Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node,
+                    Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node, held,
                             user -> component(closing, clients, user), Aside.of(runtime), clock,
                             time));
             nodes.agent().ifPresent(agent -> reachable.add(nodes.name(), agent));

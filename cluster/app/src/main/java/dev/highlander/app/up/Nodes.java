@@ -12,12 +12,14 @@ import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.ownership.time.TimeSource;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The nodes of an embedded cluster: either this host or simulated nodes. With both, users could not tell which pods
@@ -33,11 +35,12 @@ sealed interface Nodes extends AutoCloseable {
      * @param simulation the simulated nodes; if there are none, this host is the node
      * @param range the Service CIDR
      * @param host the options of this host's node
+     * @param held the pods that this host's node must not start yet
      * @param clients creates a client for a user; the caller closes it after the nodes
      * @param runtime this host's container runtime
      */
     static Nodes start(Simulation simulation, ServiceRange range, ClusterPorts clusterPorts, NodeOptions host,
-            Function<String, KubernetesClient> clients,
+            Predicate<Pod> held, Function<String, KubernetesClient> clients,
             ContainerRuntime runtime, InstantSource clock, TimeSource time) throws IOException {
         int simulated = simulation.nodes().stream().mapToInt(Simulation.NodeGroup::count).sum();
         if (simulated > 0) {
@@ -53,7 +56,7 @@ sealed interface Nodes extends AutoCloseable {
                 clusterPorts, clock,
                 time);
         return new ThisMachine(host.name(), runtime.version(), services, NodeAgent.start(client, runtime,
-                host.evictingAt(Thresholds.NONE).with(services), clock, time));
+                host.evictingAt(Thresholds.NONE).with(services), held, clock, time));
     }
 
     /** The name of this machine's node. */

@@ -8,6 +8,7 @@ import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.internal.admission.LocalWebhook;
 import dev.highlander.app.internal.deploy.LocalWorkloads;
 import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.internal.deploy.StartHold;
 import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
@@ -118,8 +119,12 @@ final class Running implements AutoCloseable {
                 : Optional.of(closing.add("ownership",
                         OwnershipStores.inProcess(SingletonController.lease(config.tenant()),
                                 FileFence.open(directory.resolve("epoch")), time)));
+        StartHold hold = new StartHold(config.tenant(), time);
+        if (controllers == 0) {
+            hold.lift();
+        }
         EmbeddedCluster cluster = closing.add("cluster",
-                EmbeddedCluster.start(directory, options, time, clock));
+                EmbeddedCluster.start(directory, options, hold::holds, time, clock));
         KubernetesClient client = closing.add("client", cluster.client("system:highlander"));
 
         if (!options.storage().isShared()) {
@@ -139,6 +144,7 @@ final class Running implements AutoCloseable {
                     new ControllerParts(config, file, cluster.kubeconfig(), group).of(directory.resolve("raft"),
                             closing.add("renewals", new Renewals(time)), clock),
                     directory.resolve("logs"), time, output)));
+            closing.add("start hold", new ChildControllersHold(hold, config, client, time, clock));
         } else if (controllers == 1) {
             WorkloadSupply supply = options.storage().isShared() && cluster.agent().isPresent()
                     ? new SharedWorkloads(client,
@@ -166,6 +172,7 @@ final class Running implements AutoCloseable {
                             output.leadership(clock.instant(), config.id() + " " + said);
                         }
                     }, events, supply)));
+            controller.get().release(hold, time);
         }
         Shortages shortages = closing.add("shortages", Shortages.watch(directory.path(), time, clock));
 

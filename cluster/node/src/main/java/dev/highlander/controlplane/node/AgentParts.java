@@ -72,8 +72,8 @@ final class AgentParts implements AutoCloseable {
         MANIFESTS
     }
 
-    private AgentParts(KubernetesClient client, ContainerRuntime runtime, NodeOptions options, InstantSource clock,
-            TimeSource time) throws IOException {
+    private AgentParts(KubernetesClient client, ContainerRuntime runtime, NodeOptions options, Predicate<Pod> held,
+            InstantSource clock, TimeSource time) throws IOException {
         this.runtime = runtime;
         this.time = time;
         this.events = new Events(client, "kubelet", options.name(), clock, time);
@@ -105,7 +105,7 @@ final class AgentParts implements AutoCloseable {
                 this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
-                this::byUid, pressure::objection, drained.read(),
+                this::byUid, pressure::objection, held, drained.read(),
                 Reboots.attemptsBefore(MachineFacts.bootId(), options.directory().resolve("boot"), runtime));
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();
         this.heartbeat = Controller.named("node-heartbeat").<NodeTask>reconciler(task -> switch (task) {
@@ -125,9 +125,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     public static AgentParts start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
-            InstantSource clock,
-            TimeSource time) throws IOException {
-        AgentParts parts = new AgentParts(client, runtime, options, clock, time);
+            Predicate<Pod> held, InstantSource clock, TimeSource time) throws IOException {
+        AgentParts parts = new AgentParts(client, runtime, options, held, clock, time);
         parts.heartbeat.start();
         parts.heartbeat.enqueue(NodeTask.STATUS);
         parts.heartbeat.enqueue(NodeTask.LEASE);

@@ -116,8 +116,8 @@ final class ContainerStarter {
             }
         } catch (StartRefused e) {
             work.programSpawned = spawnedBefore;
-            if (e.reason().equals(MachineFaults.REASON)) {
-                health.failed(work, String.valueOf(e.getMessage()));
+            if (e.reason().equals(MachineFaults.REASON) && e.getCause() instanceof IOException fault) {
+                health.failed(work, fault);
             }
             recordFailure(pod, start, work, e.reason(), String.valueOf(e.getMessage()));
         } catch (ConfigurationMissing e) {
@@ -125,7 +125,7 @@ final class ContainerStarter {
         } catch (VolumeUnavailable e) {
             recordFailure(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            health.failed(work, MachineFaults.describe(e));
+            health.failed(work, e);
             recordFailure(pod, start, work, MachineFaults.REASON, MachineFaults.describe(e));
         } catch (KubernetesClientException e) {
             recordFailure(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
@@ -138,7 +138,7 @@ final class ContainerStarter {
         if (!cause.equals(work.machineFault)) {
             reports.warn(pod, null, "Failed", "Error: " + cause);
         }
-        health.failed(work, cause);
+        health.failed(work, fault);
         return new Obstacle(MachineFaults.REASON, cause, clock.instant().plus(RETRY));
     }
 

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.ownership.time.TimeSource;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,17 @@ public final class NodeAgent implements AutoCloseable {
     public static NodeAgent start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
             InstantSource clock,
             TimeSource time) throws IOException {
-        return new NodeAgent(AgentParts.start(client, runtime, options, clock, time));
+        return start(client, runtime, options, _ -> false, clock, time);
+    }
+
+    /**
+     * The same, but starts no container of a pod while {@code held} is true of it. That costs the pod no restart.
+     *
+     * @param held asked repeatedly about each pod that has no running container; must not block
+     */
+    public static NodeAgent start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
+            Predicate<Pod> held, InstantSource clock, TimeSource time) throws IOException {
+        return new NodeAgent(AgentParts.start(client, runtime, options, held, clock, time));
     }
 
     /** Provides the containers' logs. */

@@ -27,6 +27,8 @@ final class PodNotices {
     static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) {
         PodNotice.PROCESSES_REMAIN.set(status,
                 remaining(runtime.remainingProcesses(new PodUid(pod.getMetadata().getUid()))));
+        PodNotice.START_HELD.set(status,
+                work.held ? "its server has just started, and waits until the workloads in force are applied" : "");
         if (runtime.runsHostPrograms()) {
             PodNotice.START_FAILING.set(status, work.machineFault);
         }

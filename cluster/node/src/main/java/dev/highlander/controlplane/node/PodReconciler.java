@@ -18,6 +18,7 @@ import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.Reconciler;
 import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
     private static final Duration AGENT_POLL = Duration.ofMillis(100);
+    private static final Duration HOLD_POLL = Duration.ofMillis(100);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
 
@@ -64,6 +67,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final PodVolumes volumes;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
+    private final Predicate<Pod> held;
     private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
     private final Set<Attempt> beforeReboot;
     private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
@@ -71,7 +75,8 @@ final class PodReconciler implements Reconciler<PodUid> {
     PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
             ContainerStarter starter,
             RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
-            Function<Pod, Optional<Refusal>> pressure, Set<Attempt> excused, Set<Attempt> beforeReboot) {
+            Function<Pod, Optional<Refusal>> pressure, Predicate<Pod> held, Set<Attempt> excused,
+            Set<Attempt> beforeReboot) {
         this.runtime = runtime;
         this.address = address;
         this.hostPorts = hostPorts;
@@ -83,6 +88,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.volumes = volumes;
         this.pods = pods;
         this.pressure = pressure;
+        this.held = held;
         this.excused.addAll(excused);
         this.beforeReboot = beforeReboot;
     }
@@ -151,6 +157,12 @@ final class PodReconciler implements Reconciler<PodUid> {
                     grace(pod), clock.instant());
         }
         boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
+        // Programs that have outlived the last agent go on, and restart as usual.
+        work.held = !pod.isMarkedForDeletion() && !ended(pod) && before.filter(ObservedPod::lives).isEmpty()
+                && held.test(pod);
+        if (work.held && !begun && StartClaim.isMissing(pod)) {
+            return Outcome.again(HOLD_POLL); // without a claim, the leader can withdraw it at no cost
+        }
         if (!begun) {
             if (!pod.isMarkedForDeletion() && SharedAgent.isUsedBy(pod.getSpec())
                     && runtime.isAgentProcessStarting()) {
@@ -161,6 +173,10 @@ final class PodReconciler implements Reconciler<PodUid> {
                 return Outcome.again(AFTER_CONFLICT);
             }
             pod = claimed.get();
+        }
+        if (before.isPresent() && work.eviction.isEmpty()) {
+            FailingGuard.refusal(pod, before.get().containers(), runtime)
+                    .ifPresent(why -> work.eviction = Optional.of(why));
         }
         Optional<Refusal> refusal = work.eviction;
         try {
@@ -176,6 +192,9 @@ final class PodReconciler implements Reconciler<PodUid> {
         Optional<Obstacle> preparation = begun ? Optional.empty() : predecessor(uid, pod);
         if (preparation.isEmpty() && refusal.isEmpty()) {
             preparation = volumes.prepare(uid, pod, work);
+        }
+        if (preparation.isEmpty() && work.held) {
+            preparation = Optional.of(new Obstacle("ContainerCreating", "", clock.instant().plus(HOLD_POLL)));
         }
         return turn(uid, pod, record, work, refusal, preparation);
     }

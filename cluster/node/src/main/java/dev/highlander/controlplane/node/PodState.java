@@ -61,10 +61,13 @@ final class PodState {
     /** The fork or write on which the pod's last start has failed; empty if there is none. */
     String machineFault = "";
 
+    /** Whether none of the pod's containers may start at present. */
+    boolean held;
+
     /** Whether admission has run, and its rejection, if any. */
     boolean judged;
     Optional<Refusal> refusal = Optional.empty();
-    /** Why the running pod is being evicted. Any thread. */
+    /** Why the running pod is being evicted or failed. Any thread. */
     volatile Optional<Refusal> eviction = Optional.empty();
     /** The response to our last status write, which may be newer than the informer's version. */
     @Nullable

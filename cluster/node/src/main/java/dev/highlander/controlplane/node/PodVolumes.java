@@ -88,7 +88,7 @@ final class PodVolumes implements AutoCloseable {
             return Optional.empty();
         } catch (IOException e) {
             if (work.volumes == null) {
-                health.failed(work, MachineFaults.describe(e));
+                health.failed(work, e);
             }
             return hindered(pod, work, MachineFaults.describe(e));
         } catch (VolumeUnavailable e) {

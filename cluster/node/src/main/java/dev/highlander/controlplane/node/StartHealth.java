@@ -5,17 +5,23 @@ import dev.highlander.reconcile.internal.StartProblem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.stream.Stream;
 
 /** Tells whether this machine can start programs, for the Node's {@link StartProblem}. Thread-safe. */
 final class StartHealth {
     /** Only another start shows that a fault is repaired, so after this time the machine gets one. */
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
     private static final long MIN_FREE_BYTES = 1 << 20;
+    private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
+    /** Has the volumes in memory. */
+    private static final Path MEMORY = Path.of("/dev/shm");
 
     private final Path directory;
     private final InstantSource clock;
@@ -30,11 +36,23 @@ final class StartHealth {
         this.changed = changed;
     }
 
-    /** Notes that a pod's start has failed on a fork or a write. */
-    void failed(PodState work, String cause) {
-        work.machineFault = cause;
-        last = new Failure(cause, clock.instant().plus(REMEMBERED));
+    /** Notes that a pod's start has failed. Only a fork, or a write in the node's own folders, counts against the machine. */
+    void failed(PodState work, IOException fault) {
+        if (isCausedByPod(fault)) {
+            return;
+        }
+        work.machineFault = MachineFaults.describe(fault);
+        last = new Failure(work.machineFault, clock.instant().plus(REMEMBERED));
         changed.run();
+    }
+
+    /** As for a {@code hostPath} that cannot be created, or text that has no encoding. */
+    private boolean isCausedByPod(IOException fault) {
+        if (fault instanceof FileSystemException failed && failed.getFile() != null) {
+            Path file = Path.of(failed.getFile()).toAbsolutePath();
+            return Stream.of(directory.toAbsolutePath(), CGROUPS, MEMORY).noneMatch(file::startsWith);
+        }
+        return fault instanceof CharacterCodingException;
     }
 
     /** Why starts fail; empty if nothing says that they do. */

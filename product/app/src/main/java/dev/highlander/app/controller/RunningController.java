@@ -7,6 +7,7 @@ import dev.highlander.app.console.ControllerOrders;
 import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.app.internal.deploy.LocalWorkloads;
 import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.internal.deploy.StartHold;
 import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.app.internal.notify.Notifications;
 import dev.highlander.app.lifecycle.Closing;
@@ -52,6 +53,7 @@ import picocli.CommandLine.ExitCode;
 public final class RunningController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningController.class);
 
+    private final String id;
     private final Closing closing;
     /** Resources that are closed last, so that they do not delay the hand-over. */
     private final Closing afterHandOver;
@@ -67,10 +69,11 @@ public final class RunningController implements AutoCloseable {
     private volatile ReloadSocket.Handler reloads = _ -> ReloadSocket.Response.failure(ExitCode.USAGE,
             "up has read its configuration from a pipe, which cannot be reloaded; start it with a file");
 
-    private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client,
+    private RunningController(String id, Closing closing, Closing afterHandOver, KubernetesClient client,
             SingletonController controller,
             ControllerView view, Console console, String consoleUrl, Notifications notifications,
             ServerProblems problems, WorkloadSupply supply) {
+        this.id = id;
         this.closing = closing;
         this.afterHandOver = afterHandOver;
         this.client = client;
@@ -172,7 +175,7 @@ public final class RunningController implements AutoCloseable {
                 Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
-        return new RunningController(closing, afterHandOver, place.client(), controller, view, console,
+        return new RunningController(config.id(), closing, afterHandOver, place.client(), controller, view, console,
                 consoleUrl, notifications, problems, supply);
     }
 
@@ -274,6 +277,24 @@ public final class RunningController implements AutoCloseable {
             LOG.warn("cannot serve `highlander reload`, so use SIGHUP socket=\"{}\" error=\"{}\"", socket,
                     e.toString());
         }
+    }
+
+    /** Lets the node's pods start as the workloads in force are applied to them. That parameter's type is no API. */
+    public void release(StartHold hold, TimeSource time) {
+        closing.add("start-hold", Periodic.until("start-hold", StartHold.PERIOD, time, () -> {
+            if (supply.isKnown() && anotherLeadsDifferently()) {
+                hold.lift();
+            } else if (supply.isKnown()) {
+                hold.update(controller.workloads());
+            }
+            return hold.isOver();
+        }));
+    }
+
+    /** Whether another server leads with files or settings of its own, so that this one cannot tell which pods are current. */
+    private boolean anotherLeadsDifferently() {
+        boolean shared = supply.savedFiles().isPresent() && supply.hasCommonSettings();
+        return !shared && controller.leader().filter(leader -> !leader.equals(id)).isPresent();
     }
 
     /** Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API. */

@@ -172,13 +172,17 @@ public final class SingletonController implements AutoCloseable {
     /** What the label's webhooks decide under a configuration. Its result is no API. */
     public static LabelAdmission labelAdmission(HighlanderConfig config, boolean everyNamespace,
             KubernetesClient client) {
-        return new LabelAdmission(client,
-                WorkloadSettings
-                        .of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()),
-                                config.namespace(), everyNamespace)
-                        .withGuardImage(GuardImage.of(config, client)).withGuard(GuardImage.withArchitecture(config)),
+        return new LabelAdmission(client, settings(config, everyNamespace, client),
                 GuardImage.registries(config.guard().registries()), GuardImage.pullSecrets(client),
                 InstantSource.system());
+    }
+
+    /** The settings with which a configuration's workloads are rendered, apart from those of its lease store. */
+    public static WorkloadSettings settings(HighlanderConfig config, boolean everyNamespace, KubernetesClient client) {
+        return WorkloadSettings
+                .of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()), config.namespace(),
+                        everyNamespace)
+                .withGuardImage(GuardImage.of(config, client)).withGuard(GuardImage.withArchitecture(config));
     }
 
     /** An in-memory store has no other controller. */

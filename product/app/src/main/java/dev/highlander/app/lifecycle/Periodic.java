@@ -1,9 +1,12 @@
 package dev.highlander.app.lifecycle;
 
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.ownership.time.TimeSource.Cancellable;
 import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,17 @@ public final class Periodic implements AutoCloseable {
         Periodic periodic = new Periodic(name, pause, time, task);
         periodic.schedule();
         return periodic;
+    }
+
+    /** The same, until the task returns true. */
+    public static Periodic until(String name, Duration pause, TimeSource time, BooleanSupplier task) {
+        CompletableFuture<Periodic> self = new CompletableFuture<>();
+        self.complete(start(name, pause, time, () -> {
+            if (task.getAsBoolean()) {
+                self.join().close();
+            }
+        }));
+        return self.join();
     }
 
     private synchronized void schedule() {

@@ -48,6 +48,11 @@ public interface ContainerRuntime extends AutoCloseable {
         return false;
     }
 
+    /** Whether a host program's gate runs, and has not started the program yet. */
+    default boolean isWaitingForLease(Attempt attempt) {
+        return false;
+    }
+
     /** The PIDs that a run of a host program still waits for, after its command has exited. */
     default List<Long> remainingProcesses(PodUid pod) {
         return List.of();

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Limits;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,8 +71,9 @@ final class Cgroups {
      * Creates an attempt's cgroups.
      *
      * @return their {@code cgroup.procs} files
+     * @throws LaunchFailure if the kernel refuses the limits
      */
-    List<Path> create(Attempt attempt, Limits limits) throws IOException {
+    List<Path> create(Attempt attempt, Limits limits) throws IOException, LaunchFailure {
         for (Path root : distinctRoots()) {
             Path pod = root.resolve(attempt.pod().value());
             Files.createDirectories(pod);
@@ -80,7 +82,13 @@ final class Cgroups {
             }
             Files.createDirectories(group(root, attempt));
         }
-        limit(attempt, limits);
+        try {
+            limit(attempt, limits);
+        } catch (IOException e) {
+            throw new LaunchFailure("the kernel refuses its limits of " + limits.cpuMillis() + "m CPU and "
+                    + limits.memoryBytes() + " bytes of memory, where 0 is none (" + MachineFaults.describe(e)
+                    + "); correct `cpuLimit` or `memoryLimit`");
+        }
         return files(attempt);
     }
 

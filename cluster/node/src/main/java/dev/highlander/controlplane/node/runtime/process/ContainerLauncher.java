@@ -78,7 +78,7 @@ final class ContainerLauncher {
     }
 
     private void prepareResolved(Launch launch, AttemptDirectory draft, AttemptDirectory directory)
-            throws StartRefused, IOException {
+            throws StartRefused, LaunchFailure, IOException {
         Isolation isolation = isolation(launch);
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
         if (isolation.mounts()) {

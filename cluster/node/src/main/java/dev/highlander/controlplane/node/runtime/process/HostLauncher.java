@@ -34,18 +34,27 @@ record HostLauncher(Machine machine, LaunchResolver resolver) {
         // The program's user opens the script through a descriptor.
         Files.setPosixFilePermissions(Files.writeString(draft.file("relay"), SCRIPT),
                 PosixFilePermissions.fromString("rw-r--r--"));
-        HostProgram.Mode mode = asked.host().orElseThrow().mode();
-        draft.create("host", mode.name());
-        Launch launch;
+        draft.create("host", asked.host().orElseThrow().mode().name());
         try {
-            launch = resolver.resolve(asked);
+            prepareResolved(asked, resolver.resolve(asked), draft, directory);
         } catch (LaunchFailure e) {
             draft.create("problem", String.valueOf(e.getMessage()));
-            return;
         }
+    }
+
+    private void prepareResolved(Launch asked, Launch launch, AttemptDirectory draft, AttemptDirectory directory)
+            throws StartRefused, LaunchFailure, IOException, InterruptedException {
+        HostProgram.Mode mode = asked.host().orElseThrow().mode();
+        boolean isAgent = GuardContainers.isOnHost(launch, SharedAgent.AGENT);
+        List<Path> cgroups = List.of();
+        if (isAgent || (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0)) {
+            draft.create("unconfined", "");
+        } else {
+            cgroups = machine.cgroups().create(launch.attempt(), launch.limits());
+        }
+        writeWords(draft, "cgroups", cgroups.stream().map(Path::toString).toList());
 
         List<String> command = launch.program().words();
-        boolean isAgent = GuardContainers.isOnHost(launch, SharedAgent.AGENT);
         // A host program has no mounts but the guard's.
         if (!launch.mounts().isEmpty()) {
             new GuardLinks(draft.path()).create(launch.mounts(), machine.isolation());
@@ -64,14 +73,6 @@ record HostLauncher(Machine machine, LaunchResolver resolver) {
         if (!changeUser.isEmpty()) {
             writeWords(draft, "user", changeUser);
         }
-
-        List<Path> cgroups = List.of();
-        if (isAgent || (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0)) {
-            draft.create("unconfined", "");
-        } else {
-            cgroups = machine.cgroups().create(launch.attempt(), launch.limits());
-        }
-        writeWords(draft, "cgroups", cgroups.stream().map(Path::toString).toList());
     }
 
     static List<String> supervisorCommand(AttemptDirectory directory) {

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-/** A program cannot start because of its account or its file of variables. The attempt ends with this message. */
+/** A program cannot start because of its account, its file of variables or its limits. The attempt ends with this message. */
 final class LaunchFailure extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -193,6 +193,12 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+    public boolean isWaitingForLease(Attempt attempt) {
+        AttemptDirectory directory = directories.attempt(attempt);
+        return directory.gated() && !directory.ended() && Files.notExists(directory.file("program-pid"));
+    }
+
+    @Override
     public List<Long> remainingProcesses(PodUid pod) {
         return hostStops.remaining(pod);
     }

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds a pod that the guard itself keeps from starting, and names the way out. Pure. */
-final class StuckGuard {
+public final class StuckGuard {
     /** Far longer than an agent needs to take a free lease. */
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final String WAY_OUT = ". Correct that or take the guard off, then delete the pod";
@@ -32,7 +32,7 @@ final class StuckGuard {
     private StuckGuard() {}
 
     /** Why a pod's agent or gate does not start. */
-    static Optional<String> of(Pod pod) {
+    public static Optional<String> of(Pod pod) {
         if (pod.isMarkedForDeletion() || pod.getStatus() == null || new PodFacts(pod).ended()
                 || new PodFacts(pod).ready()) {
             return Optional.empty();

@@ -3,6 +3,8 @@ package dev.highlander.workloads.internal.kinds.cron;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.cron.CronHealth;
 import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.discovery.StuckGuard;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
@@ -17,11 +19,14 @@ import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -64,11 +69,27 @@ public final class CronSupervisor implements KindSupervisor {
         if (fault.isEmpty()) {
             fault = admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()));
         }
+        if (fault.isEmpty()) {
+            fault = findStuckGuard(snapshot.observed().pods());
+        }
         if (fault.isEmpty() && state != null) {
             fault = CronHealth.overdue(state, snapshot.observed().warning(),
                     () -> successes.of(snapshot.key(), state.history().lastRun()));
         }
         return new Supervision(fault, runs.requeueAfter());
+    }
+
+    /** A gate that waits for its lease looks like a program that runs, even if its agent keeps failing. */
+    private static Optional<Fault> findStuckGuard(List<Pod> pods) {
+        for (Pod pod : pods) {
+            Optional<String> cause = new PodFacts(pod).running() && GuardedPod.isGuarded(pod.getSpec())
+                    ? StuckGuard.of(pod)
+                    : Optional.empty();
+            if (cause.isPresent()) {
+                return Optional.of(Reason.GuardStuck.fault(cause.get()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Finds out before its first time, which may be months away, that a cron job's pods would be rejected. Other causes show when it runs. */
