@@ -1,7 +1,6 @@
 package dev.highlander.app.lifecycle;
 
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.ownership.time.TimeSource.Cancellable;
 import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
