@@ -62,6 +62,10 @@ public final class ConfigOptions {
     @Nullable
     String consoleTokenDir;
 
+    @Option(names = "--console-local-token-file", paramLabel = "FILE", description = "A further token file for the operate role. `up --require-token` sets it to its console-token.")
+    @Nullable
+    String consoleLocalToken;
+
     @Option(names = "--console-tls-dir", paramLabel = "DIR", description = "A directory with the console's tls.crt and tls.key. Default: none, plain HTTP.")
     @Nullable
     String consoleTls;
@@ -126,6 +130,7 @@ public final class ConfigOptions {
         put(flags, "--console-read-token-file", consoleReadTokens);
         put(flags, "--console-operate-token-file", consoleOperateTokens);
         put(flags, "--console-token-dir", consoleTokenDir);
+        put(flags, "--console-local-token-file", consoleLocalToken);
         put(flags, "--console-tls-dir", consoleTls);
         put(flags, "--console-client-ca", consoleClientCa);
         put(flags, "--console-open-metrics", consoleOpenMetrics);

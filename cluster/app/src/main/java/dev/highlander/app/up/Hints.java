@@ -52,7 +52,8 @@ record Hints(Path home, Path directory, String path) {
         } else if (console.tlsDir().isPresent()) {
             options += " --ca-file " + file(console.tlsDir().get().resolve("tls.crt"));
         }
-        options += console.operateTokens().or(console::readTokens).map(tokens -> " --token-file " + file(tokens))
+        options += console.localToken().or(console::operateTokens).or(console::readTokens)
+                .map(tokens -> " --token-file " + file(tokens))
                 .orElse(console.guarded() ? " --client-certificate FILE --client-key FILE" : "");
         List<String> hints = new ArrayList<>(List.of(program + " workloads" + options));
         Optional<Workload> first = config.workloads().stream()

@@ -5,6 +5,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.log.BriefExceptions;
 import dev.highlander.app.internal.server.AcceptedConfig;
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Hangup;
@@ -18,6 +19,7 @@ import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.resources.document.Problems;
@@ -91,7 +93,7 @@ public final class UpCommand implements Callable<Integer> {
     @Nullable
     String simulatedJobs;
 
-    @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory. Without it, every local process has access, including pods.")
+    @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory, and renewed at each start if the console has other credentials too. Without it, every local process has access, including pods.")
     boolean requireToken;
 
     @Option(names = "--no-cluster-ports", description = "Never bind ports 443 and 53 of the cluster IPs, which keeps nginx or dnsmasq from listening on all addresses. Containers then cannot resolve the names of services. Default: they are bound before the first workload with an image.")
@@ -205,7 +207,6 @@ public final class UpCommand implements Callable<Integer> {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
-        boolean withToken = requireToken && !loaded.config().console().guarded();
 
         BriefExceptions.begin(LoggerFactory.getILoggerFactory());
         return Foreground.run(stop -> {
@@ -220,14 +221,17 @@ public final class UpCommand implements Callable<Integer> {
             }
             try {
                 if (nodes > 0) {
-                    runProcesses(defaults, withToken, quickstartOnly, containers, output, stop);
+                    runProcesses(defaults, loaded.config().console(), quickstartOnly, containers, output, stop);
                     return;
                 }
                 try (DataDirectory directory = ephemeral
                         ? DataDirectory.temporary()
                         : take(directory(), quickstartOnly)) {
-                    Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
-                    LoadedConfig chosen = hostPrograms.withholdVariablesOf(withToken ? loadAtStart(flags) : loaded);
+                    Map<String, String> flags = requireToken
+                            ? ConsoleToken.addTo(defaults, directory.resolve(RunningUp.TOKEN_FILE),
+                                    loaded.config().console())
+                            : defaults;
+                    LoadedConfig chosen = hostPrograms.withholdVariablesOf(requireToken ? loadAtStart(flags) : loaded);
                     try (Running running = Running.start(chosen, config != null, directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
                                     sharedStore.replaceKeys, endpoint,
@@ -291,15 +295,16 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** This process has a directory of its own, as the API server locks the cluster's. */
-    private void runProcesses(Map<String, String> defaults, boolean withToken, boolean quickstartOnly,
+    private void runProcesses(Map<String, String> defaults, HighlanderConfig.Console console, boolean quickstartOnly,
             RuntimeChoice containers, Output output,
             CountDownLatch stop)
             throws IOException, InterruptedException {
         try (DataDirectory own = ephemeral
                 ? DataDirectory.temporary()
                 : take(directory().resolve(FormerNodes.PARTS), quickstartOnly)) {
-            LoadedConfig loaded = options.load(configFile(), withToken ? ConsoleToken.addTo(defaults, own) : defaults);
-            loaded.config().console().operateTokens()
+            LoadedConfig loaded = options.load(configFile(),
+                    requireToken ? ConsoleToken.addTo(defaults, own.resolve(RunningUp.TOKEN_FILE), console) : defaults);
+            loaded.config().console().localToken().or(console::operateTokens)
                     .ifPresent(file -> output.line("the consoles need a token from " + file));
             Path home = ephemeral ? own.resolve("cluster") : directory().toRealPath();
             try (ClusterProcesses processes = ClusterProcesses.start(

@@ -148,7 +148,8 @@ final class ConfigAssembly {
                 readOptional(Setting.CONSOLE_TLS_DIR, ConfigAssembly::path, "expected the path of a directory"),
                 file(Setting.CONSOLE_CLIENT_CA),
                 read(Setting.CONSOLE_OPEN_METRICS, false, ConfigAssembly::flag, "expected true or false"),
-                readOptional(Setting.CONSOLE_TOKEN_DIR, ConfigAssembly::path, "expected the path of a directory"));
+                readOptional(Setting.CONSOLE_TOKEN_DIR, ConfigAssembly::path, "expected the path of a directory"),
+                file(Setting.CONSOLE_LOCAL_TOKEN));
         boolean alone = IpLiteral.parse(console.bind()).orElseThrow().isLoopbackAddress();
         written(Setting.CONSOLE_BIND).filter(ignored -> !alone).ifPresent(bind -> {
             if (!console.guarded()) {

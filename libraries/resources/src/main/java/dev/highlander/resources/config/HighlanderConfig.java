@@ -83,12 +83,19 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param clientCa the file of CAs that are trusted for client certificates; requires {@code tlsDir}
      * @param openMetrics whether metrics are served without authentication
      * @param tokenDir a directory whose files {@code read} and {@code operate} have further tokens
+     * @param localToken the token file of {@code up --require-token}
      */
     public record Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
-            Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir) {
+            Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir, Optional<Path> localToken) {
         /** Listens on loopback, without authentication. */
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), false);
+
+        /** Creates settings without a local token. */
+        public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
+                Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir) {
+            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, tokenDir, Optional.empty());
+        }
 
         /** Creates settings without a directory of tokens. */
         public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
@@ -98,7 +105,8 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
 
         /** Returns whether authentication is configured. */
         public boolean guarded() {
-            return readTokens.isPresent() || operateTokens.isPresent() || tokenDir.isPresent() || clientCa.isPresent();
+            return readTokens.isPresent() || operateTokens.isPresent() || tokenDir.isPresent() || clientCa.isPresent()
+                    || localToken.isPresent();
         }
     }
 

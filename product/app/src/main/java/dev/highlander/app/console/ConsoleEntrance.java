@@ -37,6 +37,7 @@ public final class ConsoleEntrance {
             tokens.add(tokens("console.tokenDir", Role.READ, folder.resolve("read")));
             tokens.add(tokens("console.tokenDir", Role.OPERATE, folder.resolve("operate")));
         });
+        console.localToken().ifPresent(file -> tokens.add(tokens("--require-token", Role.OPERATE, file)));
         return Access.by(tokens, console.openMetrics(), clock);
     }
 
@@ -64,6 +65,7 @@ public final class ConsoleEntrance {
         console.operateTokens()
                 .ifPresent(file -> flags.addAll(List.of("--console-operate-token-file", file.toString())));
         console.tokenDir().ifPresent(folder -> flags.addAll(List.of("--console-token-dir", folder.toString())));
+        console.localToken().ifPresent(file -> flags.addAll(List.of("--console-local-token-file", file.toString())));
         console.tlsDir().ifPresent(folder -> flags.addAll(List.of("--console-tls-dir", folder.toString())));
         console.clientCa().ifPresent(file -> flags.addAll(List.of("--console-client-ca", file.toString())));
         return flags;
