@@ -33,7 +33,7 @@ namespace: default
 allNamespaces: false
 # -- Several tenants in one release, instead of `tenant` and `namespace`:
 #    - {name: team-a, namespace: team-a, workloads: {…}}
-#    The namespace defaults to the tenant's name. An entry may also set existingConfigMap.
+#    The namespace defaults to the tenant's name. An entry may also set existingConfigMap, and usersSecret instead of console.usersSecret.
 tenants: []
 
 cluster:
@@ -162,6 +162,9 @@ console:
   # -- With `tenants` and without existingSecret, each tenant has its own tokens, in the Secret NAME-TENANT-console. This is whether
   #    those of the Secret NAME-console open every tenant's console too.
   commonTokens: true
+  # -- A Secret whose key `users` is the file of named users, with `NAME ROLE TOKEN [JOB…]` on each line. With `tenants`, it applies to
+  #    each tenant that has no usersSecret of its own.
+  usersSecret: ""
   # -- Whether /metrics is served without authentication.
   openMetrics: false
   tls:

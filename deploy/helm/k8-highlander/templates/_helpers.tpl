@@ -35,7 +35,7 @@ workloads and existingConfigMap.
 {{- $name := include "k8-highlander.fullname" . }}
 {{- $groups := list }}
 {{- range .Values.tenants }}
-{{- $groups = append $groups (dict "name" (printf "%s-%s" $name (include "k8-highlander.namePart" .name)) "tenant" .name "namespace" (default .name .namespace) "workloads" (default dict .workloads) "existingConfigMap" (default "" .existingConfigMap)) }}
+{{- $groups = append $groups (dict "name" (printf "%s-%s" $name (include "k8-highlander.namePart" .name)) "tenant" .name "namespace" (default .name .namespace) "workloads" (default dict .workloads) "existingConfigMap" (default "" .existingConfigMap) "usersSecret" (default "" .usersSecret)) }}
 {{- else }}
 {{- $groups = append $groups (dict "name" $name "tenant" .Values.tenant "namespace" .Values.namespace "workloads" (default dict .Values.workloads) "existingConfigMap" .Values.existingConfigMap) }}
 {{- end }}

@@ -7,7 +7,11 @@
 {{- $webhookSecret := and $label (($values.guard).label).certManager }}
 {{- $commonTokens := include "k8-highlander.consoleSecret" .root }}
 {{- $bothTokens := and $commonTokens (include "k8-highlander.tenantTokens" .root) }}
-{{- $reachable := include "k8-highlander.consoleReachable" .root -}}
+{{- $users := default $values.console.usersSecret .group.usersSecret }}
+{{- $reachable := include "k8-highlander.consoleReachable" .root }}
+{{- if and $users (not $reachable) }}
+{{- fail "usersSecret is set, but a console on loopback requires no token: unset it, or set console.bind to 0.0.0.0" }}
+{{- end -}}
 metadata:
   labels:
     {{- include "k8-highlander.selector" . | nindent 4 }}
@@ -111,6 +115,10 @@ spec:
         - name: HIGHLANDER_CONSOLE_TOKEN_DIR
           value: /etc/highlander/tenant-tokens
         {{- end }}
+        {{- if $users }}
+        - name: HIGHLANDER_CONSOLE_USERS_FILE
+          value: /etc/highlander/console-users/users
+        {{- end }}
         {{- if $values.console.openMetrics }}
         - name: HIGHLANDER_CONSOLE_OPEN_METRICS
           value: "true"
@@ -192,6 +200,11 @@ spec:
           mountPath: /etc/highlander/tenant-tokens
           readOnly: true
         {{- end }}
+        {{- if $users }}
+        - name: console-users
+          mountPath: /etc/highlander/console-users
+          readOnly: true
+        {{- end }}
         {{- if $values.console.tls.existingSecret }}
         - name: console-tls
           mountPath: /etc/highlander/console-tls
@@ -252,6 +265,12 @@ spec:
     - name: tenant-tokens
       secret:
         secretName: {{ .group.name }}-console
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- if $users }}
+    - name: console-users
+      secret:
+        secretName: {{ $users | quote }}
         defaultMode: 288 # 0440
     {{- end }}
     {{- if $values.console.tls.existingSecret }}

@@ -48,6 +48,7 @@ class SchemaTest {
             {storageType: db}                                                | --set databaseURL=postgres://
             {storageType: raft, replicaCount: 2}                             | an odd number
             {replicaCount: 0}                                                | replicaCount
+            {console: {bind: 127.0.0.1, usersSecret: users}}                 | usersSecret is set
             {databaseURL: 'https://h/x'}                                     | databaseURL
             {tenants: [{name: a}, {name: a}]}                                | is listed twice
             {allNamespaces: true, tenants: [{name: a}, {name: b}]}           | label each resource with its tenant

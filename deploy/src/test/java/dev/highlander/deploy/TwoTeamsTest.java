@@ -13,6 +13,7 @@ import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.console.access.Access;
+import dev.highlander.console.access.Role;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
@@ -35,6 +36,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -172,6 +174,25 @@ class TwoTeamsTest {
     }
 
     @Test
+    void aTenantHasItsOwnUsersOrElseThoseOfTheRelease() throws Exception {
+        HelmRelease release = HelmRelease.install(cluster, RELEASE, "system", TENANTS);
+        for (String name : List.of("common-users", "red-users")) {
+            byte[] line = ("ci run token-of-the-" + name + " shop/*").getBytes(StandardCharsets.UTF_8);
+            admin.resource(new SecretBuilder().withNewMetadata().withNamespace("system").withName(name).endMetadata()
+                    .addToData("users", Base64.getEncoder().encodeToString(line)).build()).create();
+        }
+        release.upgrade(Map.of("console.usersSecret", "common-users", "tenants[0].name", "red",
+                "tenants[0].usersSecret", "red-users", "tenants[1].name", "blue"));
+        Access red = accessOf("red");
+        Access blue = accessOf("blue");
+
+        assertThat(red.role("Bearer token-of-the-red-users", "", Optional.empty())).contains(Role.RUN);
+        assertThat(red.role("Bearer token-of-the-common-users", "", Optional.empty())).isEmpty();
+        assertThat(blue.role("Bearer token-of-the-red-users", "", Optional.empty())).isEmpty();
+        assertThat(blue.role("Bearer token-of-the-common-users", "", Optional.empty())).contains(Role.RUN);
+    }
+
+    @Test
     void aTeamThatLeavesDoesNotFailAnUpgradeAndKeepsNoBinding() {
         HelmRelease release = HelmRelease.install(cluster, RELEASE, "system", TENANTS);
         release.upgrade(Map.of("rbac.namespaces[0]", "kube-public"));
@@ -209,16 +230,16 @@ class TwoTeamsTest {
                 .getSpec().getTemplate().getSpec());
         for (VolumeMount mount : ControllerPods.container(pod).getVolumeMounts()) {
             Path directory = Files.createDirectories(Path.of(root + mount.getMountPath()));
-            for (String role : List.of("read", "operate")) {
+            for (String key : mount.getName().equals("console-users") ? List.of("users") : List.of("read", "operate")) {
                 Optional<ControllerPods.SecretKey> source = ControllerPods.source(pod,
-                        mount.getMountPath() + "/" + role);
+                        mount.getMountPath() + "/" + key);
                 if (source.isPresent()) {
-                    Files.writeString(directory.resolve(role), token(source.get().secret(), role));
+                    Files.writeString(directory.resolve(key), token(source.get().secret(), key));
                 }
             }
         }
         Map<String, String> environment = ControllerPods.container(pod).getEnv().stream()
-                .filter(variable -> variable.getName().contains("TOKEN"))
+                .filter(variable -> variable.getName().contains("TOKEN") || variable.getName().contains("USERS"))
                 .collect(Collectors.toMap(EnvVar::getName, variable -> root + variable.getValue()));
         return ConsoleEntrance.settings(config("storageType: lease", environment), clock).access();
     }

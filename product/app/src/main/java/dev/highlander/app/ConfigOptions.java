@@ -62,6 +62,10 @@ public final class ConfigOptions {
     @Nullable
     String consoleTokenDir;
 
+    @Option(names = "--console-users-file", paramLabel = "FILE", description = "A file of the console's users, with a name, a role and a token on each line.")
+    @Nullable
+    String consoleUsers;
+
     @Option(names = "--console-local-token-file", paramLabel = "FILE", description = "A further token file for the operate role. `up --require-token` sets it to its console-token.")
     @Nullable
     String consoleLocalToken;
@@ -130,6 +134,7 @@ public final class ConfigOptions {
         put(flags, "--console-read-token-file", consoleReadTokens);
         put(flags, "--console-operate-token-file", consoleOperateTokens);
         put(flags, "--console-token-dir", consoleTokenDir);
+        put(flags, "--console-users-file", consoleUsers);
         put(flags, "--console-local-token-file", consoleLocalToken);
         put(flags, "--console-tls-dir", consoleTls);
         put(flags, "--console-client-ca", consoleClientCa);

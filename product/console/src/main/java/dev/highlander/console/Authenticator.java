@@ -3,9 +3,12 @@ package dev.highlander.console;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
 import dev.highlander.console.internal.BufferedResponse;
+import dev.highlander.console.internal.Caller;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpCookie;
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Authenticator {
     private static final String COOKIE = "highlander-session";
+    /** The user for whom a proxy or the CLI claims to act. It labels orders, and grants nothing. */
+    private static final String FORWARDED_USER = "X-Forwarded-User";
 
     private final Access access;
 
@@ -41,34 +46,30 @@ final class Authenticator {
         return () -> access.role(authorization, session, certificate).filter(role -> role.covers(needed)).isPresent();
     }
 
-    /** The error response if the request lacks the role; otherwise empty. */
-    Optional<BufferedResponse> refusal(Request request, Response response, Role needed) {
-        Optional<Role> role = role(request);
-        if (role.isEmpty()) {
-            return Optional.of(unauthenticated(request, response));
-        }
-        return role.get().covers(needed)
-                ? Optional.empty()
-                : Optional
-                        .of(BufferedResponse.error(403, "this needs the role " + needed + "; yours is " + role.get()));
+    /** Empty if the request has no valid credentials. */
+    Optional<Caller> caller(Request request) {
+        return access.caller(authorization(request), session(request), certificate(request));
+    }
+
+    /** The name under which a caller's order is recorded. */
+    static String author(Caller caller, Request request) {
+        String label = Objects.requireNonNullElse(request.getHeaders().get(FORWARDED_USER), "");
+        // Jetty reads a header as ISO 8859-1, but proxies send names in UTF-8.
+        return caller.author(new String(label.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8));
+    }
+
+    /** The response to a caller who lacks a role. */
+    static BufferedResponse forbidden(Caller caller, Role needed) {
+        return BufferedResponse.error(403, "this needs the role " + needed + "; yours is " + caller.role()
+                + (caller.role() == Role.RUN ? ", so " + caller.describeJobs() : ""));
     }
 
     /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. */
     BufferedResponse session(Request request, Response response) {
         return switch (request.getMethod()) {
             case "GET", "HEAD" ->
-                role(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
-            case "POST" -> {
-                Optional<String> session = access.open(authorization(request));
-                if (!"session".equals(request.getHeaders().get(ConsoleHandler.INTENT))) {
-                    yield BufferedResponse.error(403, "expected the header " + ConsoleHandler.INTENT + ": session");
-                }
-                if (session.isEmpty()) {
-                    yield unauthenticated(request, response);
-                }
-                cookie(request, response, session.get(), Access.sessionSeconds());
-                yield sessionResponse(access.role(authorization(request), "", Optional.empty()).orElseThrow());
-            }
+                caller(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
+            case "POST" -> signIn(request, response);
             case "DELETE" -> {
                 cookie(request, response, "", 0);
                 yield BufferedResponse.success(Map.of());
@@ -80,22 +81,36 @@ final class Authenticator {
         };
     }
 
-    private BufferedResponse sessionResponse(Role role) {
+    private BufferedResponse signIn(Request request, Response response) {
+        if (!"session".equals(request.getHeaders().get(ConsoleHandler.INTENT))) {
+            return BufferedResponse.error(403, "expected the header " + ConsoleHandler.INTENT + ": session");
+        }
+        Optional<String> session = access.open(authorization(request));
+        Optional<Caller> caller = access.caller(authorization(request), "", Optional.empty());
+        if (session.isEmpty() || caller.isEmpty()) {
+            return unauthenticated(request, response);
+        }
+        if (caller.get().role().covers(Role.READ)) {
+            cookie(request, response, session.get(), Access.sessionSeconds());
+        }
+        return sessionResponse(caller.get());
+    }
+
+    private BufferedResponse sessionResponse(Caller caller) {
+        if (!caller.role().covers(Role.READ)) {
+            return forbidden(caller, Role.READ);
+        }
         Map<String, Object> document = new LinkedHashMap<>();
-        document.put("role", role.toString());
+        document.put("role", caller.role().toString());
         document.put("guarded", access.isGuarded());
         return BufferedResponse.success(document);
     }
 
-    private static BufferedResponse unauthenticated(Request request, Response response) {
+    static BufferedResponse unauthenticated(Request request, Response response) {
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"highlander\"");
         return BufferedResponse.error(401, authorization(request).isEmpty()
                 ? "this console requires a token: Authorization: Bearer …"
                 : "this token is not valid");
-    }
-
-    private Optional<Role> role(Request request) {
-        return access.role(authorization(request), session(request), certificate(request));
     }
 
     private static String authorization(Request request) {

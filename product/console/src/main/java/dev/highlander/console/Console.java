@@ -2,6 +2,7 @@ package dev.highlander.console;
 
 import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.Route;
 import dev.highlander.console.internal.ServerRoutes;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.metrics.HighlanderMetrics;
@@ -68,9 +69,11 @@ public final class Console implements AutoCloseable {
         shards = new Broadcast(dashboard::shards, dashboard::pulse);
         server.setHandler(
                 new ConsoleHandler(new HostRule(settings.bindAddress()), settings.access(), new Router(source, clock),
-                        new WorkloadRoutes(new ControllerWorkloads(source), workloads, clock), new ServerRoutes(source),
+                        (caller, author) -> new WorkloadRoutes(new ControllerWorkloads(source), workloads, clock,
+                                caller, author),
+                        new ServerRoutes(source),
                         control,
-                        Map.of(ConsoleHandler.STREAM, broadcast, ConsoleHandler.SHARDS, shards), metrics.registry(),
+                        Map.of(Route.EVENT_STREAM, broadcast, Route.SHARD_STREAM, shards), metrics.registry(),
                         settings.metricsPath()));
     }
 

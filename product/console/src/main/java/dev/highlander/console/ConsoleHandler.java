@@ -3,7 +3,9 @@ package dev.highlander.console;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
 import dev.highlander.console.internal.BufferedResponse;
+import dev.highlander.console.internal.Caller;
 import dev.highlander.console.internal.QueryParameters;
+import dev.highlander.console.internal.Route;
 import dev.highlander.console.internal.ServerRoutes;
 import dev.highlander.console.internal.WorkloadRoutes;
 import dev.highlander.console.model.LeaderControl;
@@ -16,8 +18,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.eclipse.jetty.http.HttpHeader;
@@ -31,17 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a request's host and authorization, and dispatches it to the metrics, an event stream, {@link WorkloadRoutes}
- * or the {@link Router}.
+ * Checks a request's host, and whether its caller may use its {@link Route}. It then dispatches the request to the
+ * metrics, an event stream, {@link WorkloadRoutes}, {@link ServerRoutes} or the {@link Router}.
  */
 final class ConsoleHandler extends Handler.Abstract {
     private static final Logger log = LoggerFactory.getLogger(ConsoleHandler.class);
     static final String METRICS_CONNECTOR = "metrics";
-    static final String STREAM = "/api/events-stream";
-    static final String SHARDS = "/api/shards-stream";
-    static final String STEP_DOWN = "/api/step-down";
-    static final String SESSION = "/api/session";
-    private static final Set<String> PROBES = Set.of("/healthz", "/health", "/readyz");
+    private static final String SESSION = "/api/session";
     /**
      * The header that every mutating request needs, against CSRF. A browser sends a custom header to another origin
      * only after a CORS preflight, which the console never approves.
@@ -55,24 +53,25 @@ final class ConsoleHandler extends Handler.Abstract {
     private final HostRule hosts;
     private final Authenticator authenticator;
     private final Router router;
-    private final WorkloadRoutes workloads;
+    /** The routes for a caller and the author of its orders. */
+    private final BiFunction<Caller, String, WorkloadRoutes> workloadRoutes;
     private final ServerRoutes servers;
     private final LeaderControl control;
-    private final Map<String, Broadcast> streams;
+    private final Map<Route, Broadcast> streams;
     private final PrometheusRegistry registry;
     private final String metricsPath;
     private final ExpositionFormats formats = ExpositionFormats.init();
     private final Semaphore blockingRequests = new Semaphore(MAX_BLOCKING_REQUESTS);
 
-    ConsoleHandler(HostRule hosts, Access access, Router router, WorkloadRoutes workloads, ServerRoutes servers,
-            LeaderControl control,
-            Map<String, Broadcast> streams, PrometheusRegistry registry, String metricsPath) {
+    ConsoleHandler(HostRule hosts, Access access, Router router,
+            BiFunction<Caller, String, WorkloadRoutes> workloadRoutes, ServerRoutes servers, LeaderControl control,
+            Map<Route, Broadcast> streams, PrometheusRegistry registry, String metricsPath) {
         // The handler never blocks, so Jetty may run it on a selector thread.
         super(InvocationType.NON_BLOCKING);
         this.hosts = hosts;
         this.authenticator = new Authenticator(access);
         this.router = router;
-        this.workloads = workloads;
+        this.workloadRoutes = workloadRoutes;
         this.servers = servers;
         this.control = control;
         this.streams = streams;
@@ -95,87 +94,101 @@ final class ConsoleHandler extends Handler.Abstract {
                             + " behind a proxy, use `up --require-token` or console.operateTokenFile"));
             return true;
         }
-        if (path.equals(SESSION) && !metricsOnly) {
+        Route route = route(request, path, metricsOnly);
+        if (route == Route.SESSION) {
             send(request, response, callback, authenticator.session(request, response));
             return true;
         }
-        Optional<BufferedResponse> refusal = requiredRole(request, path)
-                .flatMap(role -> authenticator.refusal(request, response, role));
-        if (refusal.isPresent()) {
-            send(request, response, callback, refusal.get());
-        } else if (path.equals(STEP_DOWN) && !metricsOnly) {
-            stepDown(request, response, callback);
-        } else if (!isRead(request) && !metricsOnly && WorkloadRoutes.isOrder(path)) {
-            order(request, response, callback, WorkloadRoutes.order(path), query -> workloads.carryOut(path, query));
-        } else if (!metricsOnly && ServerRoutes.isOrder(path)) {
-            order(request, response, callback, path.substring(path.lastIndexOf('/') + 1),
-                    query -> servers.respond(path, query));
-        } else if (!isRead(request)) {
+        boolean open = route.isOpen() || (route == Route.METRICS && authenticator.access().isMetricsOpen());
+        Caller caller = open ? null : authenticator.caller(request).orElse(null);
+        if (!open && caller == null) {
+            send(request, response, callback, Authenticator.unauthenticated(request, response));
+        } else if (caller != null && !route.allows(caller.role())) {
+            send(request, response, callback, Authenticator.forbidden(caller, route.neededRole()));
+        } else if (!isRead(request) && (metricsOnly || route == Route.UNKNOWN_ORDER)) {
             response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
             send(request, response, callback, BufferedResponse.error(405, "only GET and HEAD are served here"));
-        } else if (path.equals(metricsPath)) {
+        } else if (route == Route.METRICS) {
             send(request, response, callback, metrics(request));
         } else if (metricsOnly) {
             send(request, response, callback,
                     BufferedResponse.error(404, "only " + metricsPath + " is served on this port"));
-        } else if (path.equals(Overview.PATH)) {
-            Fields query = Request.extractQueryParameters(request);
-            runBlocking(request, response, callback, () -> send(request, response, callback, router.overview(query)));
-        } else if (streams.containsKey(path) && request.getMethod().equals("GET")) {
-            stream(Objects.requireNonNull(streams.get(path)), request, response, callback);
-        } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
-            log(request, response, callback, path);
-        } else if (WorkloadRoutes.isArchive(path)) {
-            sendBlocking(request, response, callback, query -> workloads.archive(path, query));
-        } else if (WorkloadRoutes.isRuns(path)) {
-            sendBlocking(request, response, callback, query -> workloads.runs(path, query));
-        } else if (WorkloadRoutes.isTimeline(path)) {
-            sendBlocking(request, response, callback, query -> workloads.timeline(path, query));
-        } else if (WorkloadRoutes.isRollout(path)) {
-            sendBlocking(request, response, callback, query -> workloads.rollout(path, query));
-        } else if (WorkloadRoutes.isOutage(path)) {
-            sendBlocking(request, response, callback, query -> workloads.outage(path, query));
-        } else if (path.equals("/api/node-loss")) {
-            sendBlocking(request, response, callback, query -> workloads.nodeLoss(query));
-        } else if (ServerRoutes.isQuery(path)) {
-            sendBlocking(request, response, callback, query -> servers.respond(path, query));
-        } else if (workloads.isDetail(path)) {
-            sendBlocking(request, response, callback, query -> workloads.detail(path, query));
+        } else if (caller == null) {
+            send(request, response, callback, router.respond(route, path, Optional.empty()));
         } else {
-            Fields query = Request.extractQueryParameters(request);
-            send(request, response, callback, router.respond(path, Optional.ofNullable(query.getValue("namespace"))));
+            dispatch(request, response, callback, route, caller);
         }
         return true;
+    }
+
+    private Route route(Request request, String path, boolean metricsOnly) {
+        if (path.equals(SESSION) && !metricsOnly) {
+            return Route.SESSION;
+        }
+        if (isRead(request) && path.equals(metricsPath)) {
+            return Route.METRICS;
+        }
+        return isRead(request) && router.isPage(path) ? Route.PAGE : Route.of(isRead(request), path);
     }
 
     private static boolean isRead(Request request) {
         return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 
-    /** The role that a request needs; empty for health probes, static files and open metrics. */
-    private Optional<Role> requiredRole(Request request, String path) {
-        if (!isRead(request)) {
-            return Optional.of(Role.OPERATE);
+    /** Serves a route that the caller may use. */
+    private void dispatch(Request request, Response response, Callback callback, Route route, Caller caller) {
+        String path = Request.getPathInContext(request);
+        String author = Authenticator.author(caller, request);
+        WorkloadRoutes workloads = workloadRoutes.apply(caller, author);
+        Function<QueryParameters, BufferedResponse> blocking = switch (route) {
+            case RUNS -> query -> workloads.runs(path, query);
+            case ARCHIVED_LOGS -> query -> workloads.archive(path, query);
+            case TIMELINE -> query -> workloads.timeline(path, query);
+            case ROLLOUT -> query -> workloads.rollout(path, query);
+            case OUTAGE -> query -> workloads.outage(path, query);
+            case NODE_LOSS -> workloads::nodeLoss;
+            case DETAIL -> workloads.isDetail(path) ? query -> workloads.detail(path, query) : null;
+            case SERVERS, STOP_BLOCKERS, DRAIN_SERVER, RESUME_SERVER, REMOVE_SERVER ->
+                query -> servers.respond(route, path, query, author);
+            default -> route.isWorkloadOrder() ? query -> workloads.carryOut(route, path, query) : null;
+        };
+        Optional<BufferedResponse> malformed = route.neededRole() == Role.OPERATE
+                ? checkOrder(request, response, path)
+                : Optional.empty();
+        boolean get = request.getMethod().equals("GET");
+        if (malformed.isPresent()) {
+            send(request, response, callback, malformed.get());
+        } else if (blocking != null) {
+            sendBlocking(request, response, callback, blocking);
+        } else if (route == Route.STEP_DOWN) {
+            stepDown(request, response, callback, author);
+        } else if (route == Route.OVERVIEW) {
+            Fields query = Request.extractQueryParameters(request);
+            runBlocking(request, response, callback, () -> send(request, response, callback, router.overview(query)));
+        } else if (get && streams.containsKey(route)) {
+            stream(Objects.requireNonNull(streams.get(route)), request, response, callback);
+        } else if (get && route == Route.LOG) {
+            log(request, response, callback, workloads, path);
+        } else {
+            Fields query = Request.extractQueryParameters(request);
+            send(request, response, callback,
+                    router.respond(route, path, Optional.ofNullable(query.getValue("namespace"))));
         }
-        boolean open = PROBES.contains(path) || router.isPage(path)
-                || (path.equals(metricsPath) && authenticator.access().isMetricsOpen());
-        return open ? Optional.empty() : Optional.of(Role.READ);
     }
 
-    private void order(Request request, Response response, Callback callback, String order,
-            Function<QueryParameters, BufferedResponse> route) {
+    /** The error response, unless the request is a POST with the path's last word as its intent. */
+    private static Optional<BufferedResponse> checkOrder(Request request, Response response, String path) {
         if (!request.getMethod().equals("POST")) {
             response.getHeaders().put(HttpHeader.ALLOW, "POST");
-            send(request, response, callback, BufferedResponse.error(405, "only POST is served here"));
-        } else if (!order.equals(request.getHeaders().get(INTENT))) {
-            send(request, response, callback,
-                    BufferedResponse.error(403, "expected the header " + INTENT + ": " + order));
-        } else {
-            sendBlocking(request, response, callback, route);
+            return Optional.of(BufferedResponse.error(405, "only POST is served here"));
         }
+        String order = path.substring(path.lastIndexOf('/') + 1);
+        return order.equals(request.getHeaders().get(INTENT))
+                ? Optional.empty()
+                : Optional.of(BufferedResponse.error(403, "expected the header " + INTENT + ": " + order));
     }
 
-    private void log(Request request, Response response, Callback callback, String path) {
+    private void log(Request request, Response response, Callback callback, WorkloadRoutes workloads, String path) {
         QueryParameters query = new QueryParameters(Request.extractQueryParameters(request));
         runBlocking(request, response, callback, () -> {
             Optional<BufferedResponse> fault = workloads.log(path, query, response, callback);
@@ -209,19 +222,10 @@ final class ConsoleHandler extends Handler.Abstract {
         });
     }
 
-    private void stepDown(Request request, Response response, Callback callback) {
-        if (!request.getMethod().equals("POST")) {
-            response.getHeaders().put(HttpHeader.ALLOW, "POST");
-            send(request, response, callback, BufferedResponse.error(405, "only POST is served here"));
-        } else if (!"step-down".equals(request.getHeaders().get(INTENT))) {
-            send(request, response, callback,
-                    BufferedResponse.error(403, "expected the header " + INTENT + ": step-down"));
-        } else {
-            Optional<String> successor = Optional
-                    .ofNullable(Request.extractQueryParameters(request).getValue("successor"))
-                    .filter(name -> !name.isEmpty());
-            router.stepDown(control, successor).thenAccept(result -> send(request, response, callback, result));
-        }
+    private void stepDown(Request request, Response response, Callback callback, String author) {
+        Optional<String> successor = Optional.ofNullable(Request.extractQueryParameters(request).getValue("successor"))
+                .filter(name -> !name.isEmpty());
+        router.stepDown(control, successor, author).thenAccept(result -> send(request, response, callback, result));
     }
 
     private void stream(Broadcast broadcast, Request request, Response response, Callback callback) {

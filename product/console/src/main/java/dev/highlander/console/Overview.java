@@ -23,7 +23,6 @@ import org.eclipse.jetty.util.Fields;
 
 /** {@code GET /api/overview}: one page of workloads and one of pods, filtered and sorted here so that the response stays small. */
 final class Overview {
-    static final String PATH = "/api/overview";
     private static final int WORKLOADS_PER_PAGE = 50;
     private static final int PODS_PER_PAGE = 20;
     /** Applies separately to workload events and to pod events. */

@@ -2,6 +2,8 @@ package dev.highlander.console;
 
 import dev.highlander.console.internal.BufferedResponse;
 import dev.highlander.console.internal.ControllerWorkloads;
+import dev.highlander.console.internal.OrderLog;
+import dev.highlander.console.internal.Route;
 import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.model.LeaderControl;
 import dev.highlander.console.model.Readiness;
@@ -45,28 +47,28 @@ final class Router {
      * @param path the decoded path
      * @param namespace the query's {@code namespace}, which distinguishes workloads of the same name
      */
-    BufferedResponse respond(String path, Optional<String> namespace) {
+    BufferedResponse respond(Route route, String path, Optional<String> namespace) {
         try {
-            return switch (path) {
-                case "/healthz", "/health" -> BufferedResponse.text(200, "OK");
-                case "/readyz" -> readiness();
-                case "/status" -> BufferedResponse.json(documents.status());
-                case "/api/status" -> BufferedResponse.success(documents.status());
-                case "/debug/status" -> BufferedResponse.json(documents.debug());
-                case "/api/summary" -> BufferedResponse.success(dashboard.summary());
-                case "/api/workloads" -> BufferedResponse.success(documents.workloads());
-                case "/api/workload-names" ->
+            return switch (route) {
+                case HEALTH -> BufferedResponse.text(200, "OK");
+                case READINESS -> readiness();
+                case PLAIN_STATUS -> BufferedResponse.json(documents.status());
+                case STATUS -> BufferedResponse.success(documents.status());
+                case DEBUG_STATUS -> BufferedResponse.json(documents.debug());
+                case SUMMARY -> BufferedResponse.success(dashboard.summary());
+                case WORKLOADS -> BufferedResponse.success(documents.workloads());
+                case WORKLOAD_NAMES ->
                     BufferedResponse.success(StatusDocuments.names(new ControllerWorkloads(source)));
-                case "/api/pods" -> BufferedResponse.success(documents.pods());
-                case "/api/dbinfo" -> BufferedResponse.success(documents.store());
-                case "/api/shards" -> BufferedResponse.success(source.shards());
-                case "/api/controllers" -> BufferedResponse.success(source.controllers());
-                case "/api/events" -> BufferedResponse.success(source.events());
-                case "/api/history" -> BufferedResponse.success(documents.history());
-                case "/api/raft" -> source.raft().map(BufferedResponse::success)
+                case PODS -> BufferedResponse.success(documents.pods());
+                case STORE -> BufferedResponse.success(documents.store());
+                case SHARDS -> BufferedResponse.success(source.shards());
+                case CONTROLLERS -> BufferedResponse.success(source.controllers());
+                case EVENTS -> BufferedResponse.success(source.events());
+                case HISTORY -> BufferedResponse.success(documents.history());
+                case RAFT -> source.raft().map(BufferedResponse::success)
                         .orElseGet(() -> BufferedResponse.error(404, "this controller does not use Raft"));
-                default ->
-                    path.startsWith(WORKLOAD) ? workload(path.substring(WORKLOAD.length()), namespace) : file(path);
+                case WORKLOAD, DETAIL -> workload(path.substring(WORKLOAD.length()), namespace);
+                default -> file(path);
             };
         } catch (RuntimeException e) {
             log.error("path={} failed", path, e);
@@ -80,7 +82,7 @@ final class Router {
      *
      * @param successor the preferred next leader; empty for any
      */
-    CompletionStage<BufferedResponse> stepDown(LeaderControl control, Optional<String> successor) {
+    CompletionStage<BufferedResponse> stepDown(LeaderControl control, Optional<String> successor, String author) {
         if (successor.isPresent() && !ID.matcher(successor.get()).matches()) {
             return CompletableFuture.completedFuture(
                     BufferedResponse.error(400, "successor: expected the id of a controller, such as node-b"));
@@ -98,6 +100,7 @@ final class Router {
                 return BufferedResponse.error(500, "leadership could not be handed over; the log says why");
             }
             if (led) {
+                OrderLog.write(Route.STEP_DOWN, "controller", self, author, "it has stepped down");
                 return BufferedResponse.success(Map.of("steppedDown", self));
             }
             String leader = source.controller().leadership().currentLeader();

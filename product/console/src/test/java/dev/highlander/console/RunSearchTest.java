@@ -45,7 +45,7 @@ class RunSearchTest {
     private JsonNode search(String name, String value) throws IOException {
         source.addBackup("TimedOut");
         LocalRoutes routes = new LocalRoutes(new ControllerWorkloads(source), source,
-                InstantSource.fixed(SampleSource.NOW));
+                InstantSource.fixed(SampleSource.NOW), "");
         return new JsonMapper().readTree(routes.respond(false, "/api/runs", Map.of(name, value)).body());
     }
 }

@@ -417,11 +417,13 @@ public final class WorkloadOrders {
         return "tenant " + tenant;
     }
 
+    /** It does not name the predecessor, which a user with the role {@code run} must not learn of. */
     private OrderRefusedException noCronJob(WorkloadKey key) {
         String predecessor = snapshots.readOrBare(key, OptionalLong.empty()).observed().predecessor().get();
         return new OrderRefusedException(predecessor.isEmpty()
                 ? key + " has no CronJob yet; is there a controller that leads?"
-                : key + " cannot run until it has left " + predecessor + "; try again when that has stopped");
+                : key + " cannot run until its earlier version has stopped; `highlander describe " + key.name()
+                        + "` shows what it waits for");
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */

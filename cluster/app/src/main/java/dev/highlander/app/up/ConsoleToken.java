@@ -60,6 +60,7 @@ final class ConsoleToken {
         List<Path> others = new ArrayList<>();
         configured.readTokens().ifPresent(others::add);
         configured.operateTokens().ifPresent(others::add);
+        configured.users().ifPresent(others::add);
         configured.tokenDir()
                 .ifPresent(folder -> others.addAll(List.of(folder.resolve("read"), folder.resolve("operate"))));
         for (Path other : others) {

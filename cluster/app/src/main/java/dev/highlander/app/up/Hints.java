@@ -54,7 +54,7 @@ record Hints(Path home, Path directory, String path) {
         }
         options += console.localToken().or(console::operateTokens).or(console::readTokens)
                 .map(tokens -> " --token-file " + file(tokens))
-                .orElse(console.guarded() ? " --client-certificate FILE --client-key FILE" : "");
+                .orElse(placeholderForCredentials(console));
         List<String> hints = new ArrayList<>(List.of(program + " workloads" + options));
         Optional<Workload> first = config.workloads().stream()
                 .min(Comparator.comparing(workload -> workload.key().kind() != WorkloadKind.PROCESS));
@@ -64,6 +64,13 @@ record Hints(Path home, Path directory, String path) {
             hints.add(program + " logs -f " + name + options);
         }
         return hints;
+    }
+
+    private static String placeholderForCredentials(HighlanderConfig.Console console) {
+        if (console.users().isPresent()) {
+            return " --token-file FILE";
+        }
+        return console.guarded() ? " --client-certificate FILE --client-key FILE" : "";
     }
 
     /** The command that starts a controller. */

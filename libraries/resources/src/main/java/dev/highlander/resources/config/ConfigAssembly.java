@@ -149,12 +149,12 @@ final class ConfigAssembly {
                 file(Setting.CONSOLE_CLIENT_CA),
                 read(Setting.CONSOLE_OPEN_METRICS, false, ConfigAssembly::flag, "expected true or false"),
                 readOptional(Setting.CONSOLE_TOKEN_DIR, ConfigAssembly::path, "expected the path of a directory"),
-                file(Setting.CONSOLE_LOCAL_TOKEN));
+                file(Setting.CONSOLE_LOCAL_TOKEN), file(Setting.CONSOLE_USERS));
         boolean alone = IpLiteral.parse(console.bind()).orElseThrow().isLoopbackAddress();
         written(Setting.CONSOLE_BIND).filter(ignored -> !alone).ifPresent(bind -> {
             if (!console.guarded()) {
                 problems.add(Problem.error(bind.at(), Setting.CONSOLE_BIND.key(), bind.text(),
-                        "expected a loopback address; any other requires authentication by console.operateTokenFile, console.readTokenFile or console.clientCA"));
+                        "expected a loopback address; any other requires authentication by console.usersFile, console.operateTokenFile, console.readTokenFile or console.clientCA"));
             } else if (console.tlsDir().isEmpty()) {
                 problems.add(Problem.warning(bind.at(), Setting.CONSOLE_BIND.key(),
                         "tokens are sent in plain text, as there is no console.tlsDir; terminate TLS in front of the console"));

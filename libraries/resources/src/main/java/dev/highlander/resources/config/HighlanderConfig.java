@@ -84,17 +84,20 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param openMetrics whether metrics are served without authentication
      * @param tokenDir a directory whose files {@code read} and {@code operate} have further tokens
      * @param localToken the token file of {@code up --require-token}
+     * @param users the file of named users, each with a role and a token
      */
     public record Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
-            Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir, Optional<Path> localToken) {
+            Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir, Optional<Path> localToken,
+            Optional<Path> users) {
         /** Listens on loopback, without authentication. */
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty(), false);
 
-        /** Creates settings without a local token. */
+        /** Creates settings without a local token and users. */
         public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
                 Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir) {
-            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, tokenDir, Optional.empty());
+            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, tokenDir, Optional.empty(),
+                    Optional.empty());
         }
 
         /** Creates settings without a directory of tokens. */
@@ -106,7 +109,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         /** Returns whether authentication is configured. */
         public boolean guarded() {
             return readTokens.isPresent() || operateTokens.isPresent() || tokenDir.isPresent() || clientCa.isPresent()
-                    || localToken.isPresent();
+                    || localToken.isPresent() || users.isPresent();
         }
     }
 

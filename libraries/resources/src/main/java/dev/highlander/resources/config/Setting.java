@@ -20,6 +20,8 @@ public enum Setting {
             "--console-operate-token-file", ""),
     /** A directory with further token files, {@code read} and {@code operate}. */
     CONSOLE_TOKEN_DIR("console.tokenDir", "HIGHLANDER_CONSOLE_TOKEN_DIR", "--console-token-dir", ""),
+    /** A file of named users, each with a role and a token. */
+    CONSOLE_USERS("console.usersFile", "HIGHLANDER_CONSOLE_USERS_FILE", "--console-users-file", ""),
     /** A further token file for the role {@code operate}. {@code up --require-token} sets it to its {@code console-token}. */
     CONSOLE_LOCAL_TOKEN("", "HIGHLANDER_CONSOLE_LOCAL_TOKEN_FILE", "--console-local-token-file", ""),
     /** A directory with {@code tls.crt} and {@code tls.key}. Without it the console serves plain HTTP. */

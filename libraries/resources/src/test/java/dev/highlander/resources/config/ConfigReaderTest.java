@@ -265,11 +265,12 @@ class ConfigReaderTest {
     @Test
     void nonLoopbackConsoleRequiresAuthentication() throws InvalidConfigException {
         assertThat(refused("console: {bind: 0.0.0.0}\n")).containsExactly(
-                "c.yaml:1:17: console.bind: found `0.0.0.0`, expected a loopback address; any other requires authentication by console.operateTokenFile, console.readTokenFile or console.clientCA");
+                "c.yaml:1:17: console.bind: found `0.0.0.0`, expected a loopback address; any other requires authentication by console.usersFile, console.operateTokenFile, console.readTokenFile or console.clientCA");
         assertThat(refused("console: {bind: here}\n")).singleElement().asString().contains("an IP address such as");
         assertThat(refused("console: {clientCA: /ca.crt}\n")).singleElement().asString()
                 .contains("expected console.tlsDir, too");
         assertThat(read("console: {bind: '::1'}\n").config().console().guarded()).isFalse();
+        assertThat(read("console: {usersFile: /users}\n").config().console().guarded()).isTrue();
         LoadedConfig plain = read("console: {bind: 0.0.0.0, operateTokenFile: /tokens}\n");
         assertThat(plain.config().console().guarded()).isTrue();
         assertThat(plain.warnings()).singleElement().asString().contains("tokens are sent in plain text");

@@ -1,6 +1,7 @@
 package dev.highlander.app.console;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.console.ConsoleSettings;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
@@ -37,8 +38,13 @@ public final class ConsoleEntrance {
             tokens.add(tokens("console.tokenDir", Role.READ, folder.resolve("read")));
             tokens.add(tokens("console.tokenDir", Role.OPERATE, folder.resolve("operate")));
         });
-        console.localToken().ifPresent(file -> tokens.add(tokens("--require-token", Role.OPERATE, file)));
-        return Access.by(tokens, console.openMetrics(), clock);
+        console.localToken().ifPresent(file -> tokens.add(localToken(file)));
+        Access access = Access.by(tokens, console.openMetrics(), clock);
+        try {
+            return console.users().isPresent() ? access.withUsers(console.users().get()) : access;
+        } catch (IOException e) {
+            throw new UserError("console.usersFile: " + e.getMessage());
+        }
     }
 
     private static TokenFile tokens(String key, Role role, Path file) {
@@ -46,6 +52,14 @@ public final class ConsoleEntrance {
             return TokenFile.open(role, file);
         } catch (IOException e) {
             throw new UserError(key + ": " + e.getMessage());
+        }
+    }
+
+    private static TokenFile localToken(Path file) {
+        try {
+            return TokenFile.open(Role.OPERATE, file, RunningUp.TOKEN_FILE);
+        } catch (IOException e) {
+            throw new UserError("--require-token: " + e.getMessage());
         }
     }
 
@@ -66,6 +80,7 @@ public final class ConsoleEntrance {
                 .ifPresent(file -> flags.addAll(List.of("--console-operate-token-file", file.toString())));
         console.tokenDir().ifPresent(folder -> flags.addAll(List.of("--console-token-dir", folder.toString())));
         console.localToken().ifPresent(file -> flags.addAll(List.of("--console-local-token-file", file.toString())));
+        console.users().ifPresent(file -> flags.addAll(List.of("--console-users-file", file.toString())));
         console.tlsDir().ifPresent(folder -> flags.addAll(List.of("--console-tls-dir", folder.toString())));
         console.clientCa().ifPresent(file -> flags.addAll(List.of("--console-client-ca", file.toString())));
         return flags;

@@ -30,7 +30,7 @@ final class ApiServerConnection implements ConsoleClient.Connection {
                         false),
                 survey.readsLeases(), clock, time);
         this.routes = new LocalRoutes(new NamespaceView(client, survey, observer, clock),
-                new ControllerOrders(observer), clock);
+                new ControllerOrders(observer), clock, ConsoleClient.loginName(System.getenv()));
     }
 
     /** Throws {@link UserError} if the caller may not read the namespace. The caller closes the client. */

@@ -139,6 +139,9 @@ final class ConsoleClient implements AutoCloseable {
             if (!token.isEmpty()) {
                 request.header("Authorization", "Bearer " + token);
             }
+            if (order.isPresent() && !loginName(System.getenv()).isEmpty()) {
+                request.header("X-Forwarded-User", loginName(System.getenv()));
+            }
             HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
             return Response.checked(name, response.statusCode(), response.headers(), response.body());
         }
@@ -174,6 +177,13 @@ final class ConsoleClient implements AutoCloseable {
         this(() -> new HttpConnection(target.base(), target.base().toString(), target.token(),
                 Optional.of(target).filter(it -> it.base().getScheme().equals("https")).map(ConsoleTls::of), () -> {},
                 failure -> new UserError(explain(target.base(), failure))));
+    }
+
+    /** The person who runs this command, in characters that a header can carry; empty if that is unknown. */
+    static String loginName(Map<String, String> environment) {
+        String sudoUser = environment.getOrDefault("SUDO_USER", "");
+        String name = sudoUser.isEmpty() ? environment.getOrDefault("USER", "") : sudoUser;
+        return name.strip().replaceAll("[^ -~]", "?");
     }
 
     private static String explain(URI base, IOException failure) {

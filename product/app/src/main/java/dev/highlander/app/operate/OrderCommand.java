@@ -5,6 +5,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -196,7 +197,15 @@ public abstract class OrderCommand extends ConsoleCommand {
             if (values.isEmpty()) {
                 return;
             }
-            JsonNode workload = console.get("api/workloads/" + name + "/detail", choice.query(name));
+            JsonNode workload;
+            try {
+                workload = console.get("api/workloads/" + name + "/detail", choice.query(name));
+            } catch (ConsoleClient.RefusedException e) {
+                if (e.code() == HttpURLConnection.HTTP_FORBIDDEN) {
+                    return; // A controller that knows the role run also checks parameters.
+                }
+                throw e;
+            }
             if (!workload.path("details").has("parameters")) {
                 throw new UserError(name + " has no parameters to --set; declare them under `parameters` in a cron job,"
                         + " which needs controllers of version 0.7.0 or later");

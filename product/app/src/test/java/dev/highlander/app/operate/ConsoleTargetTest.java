@@ -48,6 +48,13 @@ class ConsoleTargetTest {
     }
 
     @Test
+    void ordersAreLabelledWithThePersonBehindSudo() {
+        assertThat(ConsoleClient.loginName(Map.of("SUDO_USER", "ops", "USER", "root"))).isEqualTo("ops");
+        assertThat(ConsoleClient.loginName(Map.of("USER", "c\u0131\nx"))).isEqualTo("c??x");
+        assertThat(ConsoleClient.loginName(Map.of())).isEmpty();
+    }
+
+    @Test
     void theTokenComesFromAFileOrVariableAndAPodsTokenGoesOnlyToItsOwnConsole(@TempDir Path folder)
             throws Exception {
         Path file = Files.writeString(folder.resolve("tokens"), "# new\nfirst\nsecond\n");

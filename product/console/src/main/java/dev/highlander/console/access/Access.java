@@ -1,35 +1,42 @@
 package dev.highlander.console.access;
 
+import dev.highlander.console.internal.Caller;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Maps a token, a session or a client certificate to a role. Thread-safe. */
+/** Maps a token, a session or a client certificate to a user and a role. Thread-safe. */
 public final class Access {
     /** Grants every role without authentication. Only for a console on loopback. */
-    public static final Access EVERYBODY = new Access(false, List.of(), false, InstantSource.system());
+    public static final Access EVERYBODY = new Access(false, List.of(), false, new Sessions(InstantSource.system()));
 
     private static final Logger log = LoggerFactory.getLogger(Access.class);
     private static final String GROUP = "highlander:";
     private static final String BEARER = "Bearer ";
 
     private final boolean guarded;
-    private final List<TokenFile> tokens;
+    private final List<Supplier<List<Credential>>> files;
+    private final Credentials credentials;
     private final boolean openMetrics;
     private final Sessions sessions;
 
-    private Access(boolean guarded, List<TokenFile> tokens, boolean openMetrics, InstantSource clock) {
+    private Access(boolean guarded, List<Supplier<List<Credential>>> files, boolean openMetrics, Sessions sessions) {
         this.guarded = guarded;
-        // The highest role is checked first.
-        this.tokens = tokens.stream().sorted((one, other) -> other.role().compareTo(one.role())).toList();
+        this.files = files;
+        this.credentials = new Credentials(files);
         this.openMetrics = openMetrics;
-        this.sessions = new Sessions(clock);
+        this.sessions = sessions;
     }
 
     /**
@@ -39,7 +46,20 @@ public final class Access {
      * @param clock the wall clock, for the expiry of sessions
      */
     public static Access by(List<TokenFile> tokens, boolean openMetrics, InstantSource clock) {
-        return new Access(true, tokens, openMetrics, clock);
+        return new Access(true, tokens.stream().<Supplier<List<Credential>>>map(file -> file::credentials).toList(),
+                openMetrics, new Sessions(clock));
+    }
+
+    /**
+     * Requires authentication, and also accepts the users in a file, which is reloaded when it changes.
+     *
+     * @throws IOException if the file cannot be read; the message says what to do
+     */
+    public Access withUsers(Path file) throws IOException {
+        List<Supplier<List<Credential>>> all = new ArrayList<>(files);
+        // First, so that a token which has moved here from a token file gets its user's name.
+        all.addFirst(new UsersFile(file)::credentials);
+        return new Access(true, all, openMetrics, sessions);
     }
 
     /** Whether authentication is required. */
@@ -61,22 +81,28 @@ public final class Access {
      * @return empty if no credential is valid
      */
     public Optional<Role> role(String authorization, String session, Optional<X509Certificate> certificate) {
+        return caller(authorization, session, certificate).map(Caller::role);
+    }
+
+    /** The same with the user's name and jobs. The result's type is no API. */
+    public Optional<Caller> caller(String authorization, String session, Optional<X509Certificate> certificate) {
         if (!guarded) {
-            return Optional.of(Role.OPERATE);
+            return Optional.of(Caller.ANONYMOUS);
         }
-        Optional<Role> shown = certificate.flatMap(Access::role);
+        Optional<Caller> shown = certificate.flatMap(Access::caller);
         if (shown.isPresent()) {
             return shown;
         }
         if (authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
             byte[] digest = TokenFile.digest(authorization.substring(BEARER.length()).strip());
-            return tokens.stream().filter(file -> knows(file, digest)).map(TokenFile::role).findFirst();
+            return find(credential -> MessageDigest.isEqual(credential.digest(), digest));
         }
-        return session.isEmpty()
-                ? Optional.empty()
-                : tokens.stream().filter(
-                        file -> file.digests().stream().anyMatch(digest -> sessions.isValid(session, digest)))
-                        .map(TokenFile::role).findFirst();
+        if (session.isEmpty()) {
+            return Optional.empty();
+        }
+        // Sessions are for the pages, which the role run cannot use.
+        return find(credential -> sessions.isValid(session, credential.digest()))
+                .filter(caller -> caller.role().covers(Role.READ));
     }
 
     /** Creates a session for the bearer token in an Authorization header; empty without a valid token. */
@@ -93,29 +119,41 @@ public final class Access {
         return Sessions.LIFETIME.toSeconds();
     }
 
-    private static boolean knows(TokenFile file, byte[] digest) {
-        boolean known = false;
-        for (byte[] each : file.digests()) {
-            // Compares all of them, so that the timing does not reveal which one matches.
-            known |= MessageDigest.isEqual(each, digest);
+    /** Tests all credentials, so that the timing does not reveal which one matches. */
+    private Optional<Caller> find(Predicate<Credential> matches) {
+        Caller found = null;
+        for (Credential credential : credentials.current()) {
+            if (matches.test(credential)) {
+                found = credential.caller();
+            }
         }
-        return known;
+        return Optional.ofNullable(found);
     }
 
     /**
-     * The role in the subject's organisation, where Kubernetes also has groups: {@code O=highlander:read} or
-     * {@code O=highlander:operate}.
+     * The name is the subject's common name. The role is in its organisation, where Kubernetes also has groups:
+     * {@code O=highlander:read} or {@code O=highlander:operate}.
      */
-    private static Optional<Role> role(X509Certificate certificate) {
+    private static Optional<Caller> caller(X509Certificate certificate) {
+        LdapName subject;
         try {
-            List<String> groups = new LdapName(certificate.getSubjectX500Principal().getName()).getRdns().stream()
-                    .filter(part -> part.getType().equalsIgnoreCase("O")).map(part -> String.valueOf(part.getValue()))
-                    .toList();
-            return List.of(Role.OPERATE, Role.READ).stream().filter(role -> groups.contains(GROUP + role))
-                    .findFirst();
+            subject = new LdapName(certificate.getSubjectX500Principal().getName());
         } catch (InvalidNameException e) {
             log.debug("event=subject-not-read", e);
             return Optional.empty();
         }
+        List<String> names = values(subject, "CN");
+        for (Role role : List.of(Role.OPERATE, Role.READ)) {
+            if (values(subject, "O").contains(GROUP + role)) {
+                return Optional
+                        .of(new Caller(names.isEmpty() ? "client certificate" : names.getLast(), role, List.of()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static List<String> values(LdapName subject, String type) {
+        return subject.getRdns().stream().filter(part -> part.getType().equalsIgnoreCase(type))
+                .map(part -> String.valueOf(part.getValue())).toList();
     }
 }

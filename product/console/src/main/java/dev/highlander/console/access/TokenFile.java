@@ -1,11 +1,13 @@
 package dev.highlander.console.access;
 
+import dev.highlander.console.internal.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,16 +26,16 @@ public final class TokenFile {
 
     private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
 
-    private final Role role;
+    private final Caller caller;
     private final Path file;
     // Guarded by this.
-    private List<byte[]> digests;
+    private List<Credential> credentials;
     private @Nullable FileStamp read;
 
-    private TokenFile(Role role, Path file, List<byte[]> digests, FileStamp read) {
-        this.role = role;
+    private TokenFile(Caller caller, Path file, List<Credential> credentials, FileStamp read) {
+        this.caller = caller;
         this.file = file;
-        this.digests = digests;
+        this.credentials = credentials;
         this.read = read;
     }
 
@@ -44,52 +46,62 @@ public final class TokenFile {
      * @throws IOException if it can't be read, has no token, or has one that is too short; the message says what to do
      */
     public static TokenFile open(Role role, Path file) throws IOException {
+        return open(role, file, role + " token");
+    }
+
+    /** The same, with the name that is recorded as the author of its tokens' orders. */
+    public static TokenFile open(Role role, Path file, String author) throws IOException {
+        Caller caller = new Caller(author, role, List.of());
         FileStamp stamp;
-        List<byte[]> digests;
+        List<Credential> credentials;
         try {
             stamp = FileStamp.of(file);
-            digests = read(file);
+            credentials = read(file, caller);
         } catch (TooShortException e) {
             throw e;
         } catch (IOException e) {
             throw new IOException("`" + file + "` cannot be read as a file of tokens: " + e, e);
         }
-        if (digests.isEmpty()) {
+        if (credentials.isEmpty()) {
             throw new IOException("`" + file + "` has no token; make one with: openssl rand -hex 32 > " + file);
         }
-        return new TokenFile(role, file, digests, stamp);
+        return new TokenFile(caller, file, credentials, stamp);
     }
 
-    Role role() {
-        return role;
-    }
-
-    /** The digests of the currently valid tokens. Do not modify them. */
-    synchronized List<byte[]> digests() {
+    /** The currently valid tokens. */
+    synchronized List<Credential> credentials() {
         try {
             FileStamp now = FileStamp.of(file);
             if (!now.equals(read)) {
                 read = now;
-                digests = read(file);
-                log.info("event=tokens-read role={} file=\"{}\" tokens={}", role, file, digests.size());
+                credentials = read(file, caller);
+                log.info("event=tokens-read role={} file=\"{}\" tokens={}", caller.role(), file, credentials.size());
             }
         } catch (IOException e) {
             if (read != null) {
-                log.warn("event=tokens-not-read role={} file=\"{}\"; keeping the previous tokens", role, file, e);
+                log.warn("event=tokens-not-read role={} file=\"{}\"; keeping the previous tokens", caller.role(), file,
+                        e);
                 read = null;
             }
         }
-        return digests;
+        return credentials;
     }
 
-    private static List<byte[]> read(Path file) throws IOException {
-        List<String> tokens = Files.readString(file).lines().map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
-        if (tokens.stream().anyMatch(token -> token.length() < MIN_LENGTH)) {
-            throw new TooShortException("`" + file + "` has a token of less than " + MIN_LENGTH
-                    + " characters, which can be guessed; make one with: openssl rand -hex 32 > " + file);
+    private static List<Credential> read(Path file, Caller caller) throws IOException {
+        List<String> lines = Files.readString(file).lines().map(String::strip).toList();
+        List<Credential> credentials = new ArrayList<>();
+        for (int number = 1; number <= lines.size(); number++) {
+            String token = lines.get(number - 1);
+            if (token.isEmpty() || token.startsWith("#")) {
+                continue;
+            }
+            if (token.length() < MIN_LENGTH) {
+                throw new TooShortException("`" + file + "` has a token of less than " + MIN_LENGTH
+                        + " characters, which can be guessed; make one with: openssl rand -hex 32 > " + file);
+            }
+            credentials.add(new Credential(token, caller, file, number));
         }
-        return tokens.stream().map(TokenFile::digest).toList();
+        return List.copyOf(credentials);
     }
 
     private static final class TooShortException extends IOException {

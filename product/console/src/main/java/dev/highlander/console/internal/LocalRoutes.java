@@ -1,5 +1,6 @@
 package dev.highlander.console.internal;
 
+import dev.highlander.console.access.Role;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.WorkloadControl;
 import java.io.ByteArrayInputStream;
@@ -11,16 +12,22 @@ import org.eclipse.jetty.util.Fields;
 
 /** Serves the console's routes for workloads within this process, without a socket. The caller's rights are those of the source and the control. */
 public final class LocalRoutes {
+    private static final Caller CALLER = new Caller("Kubernetes user", Role.OPERATE, List.of());
+
     private final WorkloadSource source;
     private final WorkloadRoutes routes;
 
     /** What a console would send. The caller closes the body. */
     public record Response(int status, Map<String, List<String>> headers, InputStream body) {}
 
-    /** Creates the routes for the source's workloads. */
-    public LocalRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
+    /**
+     * Creates the routes for the source's workloads.
+     *
+     * @param user this process's login name, which labels its orders; may be empty
+     */
+    public LocalRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock, String user) {
         this.source = source;
-        this.routes = new WorkloadRoutes(source, control, clock);
+        this.routes = new WorkloadRoutes(source, control, clock, CALLER, CALLER.author(user));
     }
 
     /** Responds to a GET, or to the POST of an order for one workload. Where a console would respond with 500, this throws the cause. */
@@ -28,8 +35,9 @@ public final class LocalRoutes {
         Fields fields = new Fields(true);
         parameters.forEach(fields::put);
         QueryParameters query = new QueryParameters(fields);
+        Route route = Route.of(!post, path);
         try {
-            if (WorkloadRoutes.isLog(path)) {
+            if (route == Route.LOG) {
                 WorkloadControl.Log log = routes.openLog(path, query);
                 return new Response(200,
                         Map.of(WorkloadRoutes.POD, List.of(log.pod()), WorkloadRoutes.PODS,
@@ -37,7 +45,9 @@ public final class LocalRoutes {
                                 WorkloadRoutes.ROLE, List.of(log.role())),
                         log.text());
             }
-            return response(post ? BufferedResponse.success(routes.orderWorkload(path, query)) : read(path, query));
+            return response(route.isWorkloadOrder()
+                    ? BufferedResponse.success(routes.orderWorkload(route, path, query))
+                    : read(route, path, query));
         } catch (InvalidRequest e) {
             return response(e.response());
         } catch (RefusedException e) {
@@ -45,26 +55,18 @@ public final class LocalRoutes {
         }
     }
 
-    private BufferedResponse read(String path, QueryParameters query) {
-        if (WorkloadRoutes.isRuns(path)) {
-            return BufferedResponse.success(routes.readRuns(path, query));
-        }
+    private BufferedResponse read(Route route, String path, QueryParameters query) {
         if (routes.isDetail(path)) {
             return BufferedResponse.success(routes.readDetail(path, query));
         }
-        if (WorkloadRoutes.isArchive(path)) {
-            return routes.archive(path, query);
-        }
-        if (WorkloadRoutes.isRollout(path)) {
-            return routes.rollout(path, query);
-        }
-        if (WorkloadRoutes.isOutage(path)) {
-            return routes.outage(path, query);
-        }
-        return switch (path) {
-            case "/api/status" -> BufferedResponse.success(Map.of("tenant", source.tenant()));
-            case "/api/workloads" -> BufferedResponse.success(StatusDocuments.workloads(source));
-            case "/api/workload-names" -> BufferedResponse.success(StatusDocuments.names(source));
+        return switch (route) {
+            case RUNS -> BufferedResponse.success(routes.readRuns(path, query));
+            case ARCHIVED_LOGS -> routes.archive(path, query);
+            case ROLLOUT -> routes.rollout(path, query);
+            case OUTAGE -> routes.outage(path, query);
+            case STATUS -> BufferedResponse.success(Map.of("tenant", source.tenant()));
+            case WORKLOADS -> BufferedResponse.success(StatusDocuments.workloads(source));
+            case WORKLOAD_NAMES -> BufferedResponse.success(StatusDocuments.names(source));
             default -> BufferedResponse.error(404, "only a controller's console serves " + path);
         };
     }

@@ -1,5 +1,6 @@
 package dev.highlander.console.internal;
 
+import dev.highlander.console.access.Role;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
@@ -44,10 +45,8 @@ public final class WorkloadRoutes {
     static final String ROLE = "X-Highlander-Role";
 
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
-    private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
-    private static final Pattern ORDER = Pattern
-            .compile("/api/workloads/" + NAME
-                    + "/(suspend|resume|restart|run|stop|backfill|cancel|switchover|pause|unpause)");
+    private static final String NAME = Route.NAME;
+    private static final Pattern ORDER = Pattern.compile("/api/workloads/" + NAME + "/[a-z]+");
     private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
@@ -60,44 +59,21 @@ public final class WorkloadRoutes {
     private final WorkloadSource source;
     private final WorkloadControl control;
     private final InstantSource clock;
+    private final Caller caller;
+    private final String author;
 
-    public WorkloadRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock) {
-        this.source = source;
-        this.control = control;
+    /**
+     * Creates the routes for one caller.
+     *
+     * @param author the name under which its orders are recorded
+     */
+    public WorkloadRoutes(WorkloadSource source, WorkloadControl control, InstantSource clock, Caller caller,
+            String author) {
+        this.source = caller.role() == Role.RUN ? new ListedJobs(source, caller) : source;
+        this.control = control.by(author);
         this.clock = clock;
-    }
-
-    public static boolean isOrder(String path) {
-        return TENANT_ORDERS.contains(path) || ORDER.matcher(path).matches();
-    }
-
-    /** The command in a path, such as {@code suspend}. */
-    public static String order(String path) {
-        return path.substring(path.lastIndexOf('/') + 1);
-    }
-
-    public static boolean isLog(String path) {
-        return LOG.matcher(path).matches();
-    }
-
-    public static boolean isArchive(String path) {
-        return ARCHIVE.matcher(path).matches();
-    }
-
-    public static boolean isRuns(String path) {
-        return path.equals(RunSearch.PATH) || RUNS.matcher(path).matches();
-    }
-
-    public static boolean isTimeline(String path) {
-        return TIMELINE.matcher(path).matches();
-    }
-
-    public static boolean isRollout(String path) {
-        return ROLLOUT.matcher(path).matches();
-    }
-
-    public static boolean isOutage(String path) {
-        return OUTAGE.matcher(path).matches();
+        this.caller = caller;
+        this.author = author;
     }
 
     /** Whether a path asks for a workload's detail, and is not the full name of a workload called {@code detail}. */
@@ -207,15 +183,14 @@ public final class WorkloadRoutes {
         }
     }
 
-    public BufferedResponse carryOut(String path, QueryParameters query) {
+    public BufferedResponse carryOut(Route order, String path, QueryParameters query) {
         try {
             if (TENANT_ORDERS.contains(path)) {
-                return BufferedResponse.success(orderTenant(path, query));
+                return BufferedResponse.success(orderTenant(order, path, query));
             }
-            Map<String, Object> done = orderWorkload(path, query);
-            log.info("event=order order={} workload=\"{} {}/{}\" said=\"{}\"", order(path).toUpperCase(Locale.ROOT),
-                    done.get("type"),
-                    done.get("namespace"), done.get("name"), done.get("message"));
+            Map<String, Object> done = orderWorkload(order, path, query);
+            OrderLog.write(order, "workload", done.get("type") + " " + done.get("namespace") + "/" + done.get("name"),
+                    author, String.valueOf(done.get("message")));
             return BufferedResponse.success(done);
         } catch (InvalidRequest e) {
             return e.response();
@@ -227,44 +202,42 @@ public final class WorkloadRoutes {
         }
     }
 
-    private Map<String, Object> orderTenant(String path, QueryParameters query) {
+    private Map<String, Object> orderTenant(Route order, String path, QueryParameters query) {
         if (query.has("namespace") || query.has("kind")) {
             throw new InvalidRequest(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
         }
-        String order = order(path).toUpperCase(Locale.ROOT);
         String tenant = source.tenant();
         String message = pauseOrUnpause(order, Optional.empty(), query);
-        log.info("event=order order={} tenant={} said=\"{}\"", order, tenant, message);
+        OrderLog.write(order, "tenant", tenant, author, message);
         return Map.of("tenant", tenant, "message", message);
     }
 
-    Map<String, Object> orderWorkload(String path, QueryParameters query) {
-        String order = order(path).toUpperCase(Locale.ROOT);
-        WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
+    Map<String, Object> orderWorkload(Route order, String path, QueryParameters query) {
+        WorkloadControl.Name name = order == Route.UNPAUSE ? findOrPaused(path, query) : find(ORDER, path, query);
         Map<String, String> parameters = query.runParameters();
-        if (!parameters.isEmpty() && !order.equals("RUN")) {
+        if (!parameters.isEmpty() && order != Route.RUN) {
             throw new InvalidRequest(400, "only /run takes set.NAME=VALUE");
         }
         Map<String, Object> done = new LinkedHashMap<>();
         String message = switch (order) {
-            case "RUN" -> {
+            case RUN -> {
                 WorkloadControl.StartedRun run = control.startRun(name, parameters);
                 if (!run.name().isEmpty()) {
                     done.put("run", run.name());
                 }
                 yield run.message();
             }
-            case "STOP" ->
+            case STOP ->
                 control.stop(name, query.text("run")) + (source.isLeaderless()
                         ? ". No controller leads, and it runs on until one does"
                         : "");
-            case "SWITCHOVER" -> control.switchover(name, query.text("to"));
-            case "BACKFILL" -> control.backfill(name, query.requiredTime("from"),
+            case SWITCHOVER -> control.switchover(name, query.text("to"));
+            case BACKFILL -> control.backfill(name, query.requiredTime("from"),
                     query.requiredTime("to"),
                     query.flag("force"));
-            case "CANCEL" -> control.cancelBackfill(name);
-            case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
-            default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
+            case CANCEL -> control.cancelBackfill(name);
+            case PAUSE, UNPAUSE -> pauseOrUnpause(order, Optional.of(name), query);
+            default -> control.carryOut(WorkloadControl.Order.valueOf(order.name()), name);
         };
         done.put("type", name.kind().type());
         done.put("namespace", name.namespace());
@@ -274,8 +247,8 @@ public final class WorkloadRoutes {
     }
 
     /** Agents see only their Lease, and it is the leader that writes a pause there. */
-    private String pauseOrUnpause(String order, Optional<WorkloadControl.Name> workload, QueryParameters query) {
-        String message = order.equals("PAUSE")
+    private String pauseOrUnpause(Route order, Optional<WorkloadControl.Name> workload, QueryParameters query) {
+        String message = order == Route.PAUSE
                 ? control.pause(workload, query.raw("reason"))
                 : control.unpause(workload);
         return source.isLeaderless()
@@ -329,6 +302,10 @@ public final class WorkloadRoutes {
                     : control.archivedLog(workload, server, query.raw("id"), query.number("page"));
         }
         WorkloadControl.LogPart part = query.logPart();
+        // Another container, such as the guard's agent, may log the names of other workloads' pods.
+        if (caller.role() == Role.RUN && part.container().isPresent()) {
+            throw new InvalidRequest(403, "the role run cannot choose a container; leave that out");
+        }
         Optional<String> run = query.text("run");
         Optional<Integer> attempt = query.number("attempt");
         if (run.isEmpty() && attempt.isEmpty()) {
@@ -384,6 +361,10 @@ public final class WorkloadRoutes {
                 .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
                         && (kind.isEmpty() || kind.get() == w.kind()));
         List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
+        if (found.isEmpty() && caller.role() == Role.RUN) {
+            throw new InvalidRequest(403,
+                    caller.describeJobs() + "; " + name + " is not among them, or does not exist");
+        }
         if (found.isEmpty()) {
             throw new InvalidRequest(404, unknown(name));
         }

@@ -28,6 +28,11 @@ public interface WorkloadControl {
         }
     }
 
+    /** The same control, which records an author with each command. */
+    default WorkloadControl by(String author) {
+        return this;
+    }
+
     /**
      * Executes a command.
      *
