@@ -343,7 +343,7 @@ class PagesTest {
     void markupStaysText() {
         source.addMarkup();
         open("/");
-        for (String part : List.of(NAMES, "#workloads .error", "#pods", "#events")) {
+        for (String part : List.of(NAMES, "#workloads .author", "#workloads .error", "#pods", "#events")) {
             shows(part, MARKUP);
         }
         browser.find("#workloads summary[aria-label*='<img']").click();
@@ -352,13 +352,38 @@ class PagesTest {
         assertThat(browser.count("#injected")).isZero();
 
         open("/workloads/cronjob/default/markup");
-        for (String part : List.of("#cause", "#cron", ".chart", "#timeline table", "#pods", "#log", "#events", "#spec",
+        for (String part : List.of("#cause", "#suspended-by", "#cron", ".chart", "#timeline table", "#pods", "#log",
+                "#events", "#spec",
                 "#conditions", ".exit pre")) {
             shows(part, MARKUP);
         }
         assertThat(browser.count("#injected")).isZero();
         browser.use(Layout.PHONE);
         assertThat(browser.audit()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/workloads/cronjob/default/backup", "/runs?hours=all"})
+    void runsShowTheirAuthorsAsText(String path) {
+        source.addBackup("Stopped");
+        open(path);
+
+        shows("td[data-label=By]", "ci " + MARKUP, "stopped by ops " + MARKUP);
+        assertThat(browser.count("#injected")).isZero();
+        audit();
+    }
+
+    @Test
+    void aPipelinesTokenCannotSignIn(@TempDir Path folder) throws IOException {
+        String token = "runs-0123456789abcdef";
+        console.close();
+        console = start(Access.by(List.of(), false, CLOCK)
+                .withUsers(Files.writeString(folder.resolve("users"), "ci run " + token + " default/daily-report")));
+        browser.open(address("/"));
+
+        browser.find("#token").sendKeys(token, Keys.ENTER);
+
+        shows("#login-said", "this needs the role read; yours is run");
     }
 
     @Test

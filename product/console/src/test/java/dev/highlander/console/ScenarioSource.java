@@ -91,7 +91,8 @@ final class ScenarioSource extends SampleSource {
             return super.runs(workload, run);
         }
         backupHistoryReads.incrementAndGet();
-        return List.of(Map.of("name", "backup-3", "result", backupResult, "parameters", Map.of("NOTE", MARKUP)),
+        return List.of(Map.of("name", "backup-3", "result", backupResult, "parameters", Map.of("NOTE", MARKUP),
+                "startedBy", "ci " + MARKUP, "stoppedBy", "ops " + MARKUP),
                 Map.of("name", "backup-2", "result", "Failed", "startedAt", now.minusSeconds(4000), "finishedAt",
                         now.minusSeconds(3960), "attemptCount", 2,
                         "attempts",
@@ -114,7 +115,7 @@ final class ScenarioSource extends SampleSource {
     /** Adds {@code default/markup}, all of whose texts are markup, and a workload and a pod with markup as their names. */
     void addMarkup() {
         moreWorkloads = Stream.of("markup", MARKUP).map(name -> new WorkloadStatusView(Kind.CRON_JOB, "default", name,
-                false, false, "Failed", 0, Optional.of(now), MARKUP, MARKUP, Map.of())).toList();
+                false, false, "Failed", 0, Optional.of(now), MARKUP, MARKUP, Map.of("suspendedBy", MARKUP))).toList();
         morePods = List.of(new PodView("default", MARKUP, MARKUP, MARKUP, Optional.of(now)));
         moreEvents = List.of(new EventView(now, true, MARKUP, "WorkloadProcess default/" + MARKUP, MARKUP, 1));
         liveLog = MARKUP;

@@ -437,9 +437,14 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Operator commands, which a standby accepts too. */
     public WorkloadOrders orders() {
+        return orders("");
+    }
+
+    /** The same, with an author for the runs that they start or stop and the workloads that they suspend. */
+    public WorkloadOrders orders(String author) {
         return new WorkloadOrders(context.client, context.desired, context.overrides, context.snapshots,
                 context.records, context.injectedReports, context.leases, context::podsOf,
-                context.settings.identity().tenant(), context.access != Access.CLUSTER, context.clock);
+                context.settings.identity().tenant(), context.access != Access.CLUSTER, context.clock, author);
     }
 
     /** A cron job's runs with their kept output, the newest first. Waits for the API server. */

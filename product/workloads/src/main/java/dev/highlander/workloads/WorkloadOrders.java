@@ -20,6 +20,7 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.internal.desired.Authors;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.discovery.InjectedReports;
 import dev.highlander.workloads.internal.kinds.cron.Backfill;
@@ -82,11 +83,13 @@ public final class WorkloadOrders {
     private final DesiredStates desiredStates;
     private final Overrides overrides;
     private final InstantSource clock;
+    /** Empty if it is unknown. */
+    private final String author;
 
     WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Overrides overrides, SnapshotReader snapshots,
             RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods,
             String tenant, boolean observer,
-            InstantSource clock) {
+            InstantSource clock, String author) {
         this.client = client;
         this.desiredStates = desiredStates;
         this.overrides = overrides;
@@ -98,16 +101,21 @@ public final class WorkloadOrders {
         this.tenant = tenant;
         this.observer = observer;
         this.clock = clock;
+        this.author = author;
     }
 
     /** Stops a workload; its volumes stay. */
     public String suspend(WorkloadKey key) {
         boolean already = isSuspended(declared(key));
         if (!already && desiredStates.entry(key).isPresent()) {
-            Overrides.Entry before = overrides.change(key, entry -> new Overrides.Entry(true, entry.restartedAt()));
+            Overrides.Entry before = overrides.change(key,
+                    entry -> entry.suspended() ? entry : new Overrides.Entry(true, entry.restartedAt(), author));
             already = before.suspended();
         } else if (!already) {
-            patch(key, JsonNodeFactory.instance.objectNode().put("suspend", true));
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.putObject("spec").put("suspend", true);
+            desiredStates.resource(key).ifPresent(resource -> Authors.markSuspension(patch, resource, author));
+            patch(key, patch);
         }
         if (already) {
             return key + " was suspended already";
@@ -129,10 +137,14 @@ public final class WorkloadOrders {
                 throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
                         + " itself, which says `suspend: true`; remove that setting");
             }
-            Overrides.Entry before = overrides.change(key, entry -> new Overrides.Entry(false, entry.restartedAt()));
+            Overrides.Entry before = overrides.change(key,
+                    entry -> new Overrides.Entry(false, entry.restartedAt(), ""));
             suspended = before.suspended();
         } else if (suspended) {
-            patch(key, JsonNodeFactory.instance.objectNode().putNull("suspend"));
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.putObject("spec").putNull("suspend");
+            Authors.unmarkSuspension(patch);
+            patch(key, patch);
         }
         String result = key + (suspended ? " is resumed" : " was not suspended");
         if (overrides.pause(key).isPresent()) {
@@ -228,11 +240,11 @@ public final class WorkloadOrders {
         refuseRestartIfPaused(key);
         String now = clock.instant().toString();
         if (desiredStates.entry(key).isPresent()) {
-            overrides.change(key, override -> new Overrides.Entry(override.suspended(), now));
+            overrides.change(key, override -> new Overrides.Entry(override.suspended(), now, override.suspendedBy()));
         } else {
-            ObjectNode spec = JsonNodeFactory.instance.objectNode();
-            spec.putObject("annotations").put(Overrides.RESTARTED_AT, now);
-            patch(key, spec);
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            patch.withObject("/spec/annotations").put(Overrides.RESTARTED_AT, now);
+            patch(key, patch);
         }
         return key + " is restarting: " + switch (key.kind()) {
             case PROCESS -> "the next pod is created when this one is gone";
@@ -265,6 +277,7 @@ public final class WorkloadOrders {
         }
         Job job = Run.manual(state.cron());
         RunParameters.override(job, parameters);
+        Authors.markStart(job, author);
         return client.resource(job).create().getMetadata().getName();
     }
 
@@ -287,10 +300,14 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(
                     key + " has no active run" + called + "; `highlander runs " + key.name() + "` lists its runs");
         }
-        ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        patch.withObject("/metadata/annotations").put(Marks.STOP_REQUESTED, clock.instant().toString());
         Set<String> stopping = new LinkedHashSet<>();
         for (Run run : active) {
+            ObjectNode patch = JsonNodeFactory.instance.objectNode();
+            ObjectNode annotations = patch.withObject("/metadata/annotations").put(Marks.STOP_REQUESTED,
+                    clock.instant().toString());
+            if (!run.isStopRequested()) {
+                annotations.put(Authors.STOPPED_BY, author);
+            }
             patch(ObjectName.of(run.job()), patch);
             stopping.add("run " + run.recorded().name());
         }
@@ -463,9 +480,7 @@ public final class WorkloadOrders {
         return workload.spec().orElseThrow().template().suspend();
     }
 
-    private void patch(WorkloadKey key, ObjectNode spec) {
-        ObjectNode patch = JsonNodeFactory.instance.objectNode();
-        patch.set("spec", spec);
+    private void patch(WorkloadKey key, ObjectNode patch) {
         patch(new ObjectName(CustomResources.type(key.kind()), key.namespace(), key.name()), patch);
     }
 

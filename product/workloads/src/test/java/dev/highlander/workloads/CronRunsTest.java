@@ -504,6 +504,25 @@ class CronRunsTest {
     }
 
     @Test
+    void aRunKeepsItsAuthorsThroughARetryAndAChangeOfLeaders() {
+        start("schedule: '@yearly', retryDelay: 1m");
+        cluster.leader().orders("ci").run(KEY);
+        cluster.kubelet.exit(running(), 3);
+        awaitError("the next starts at");
+        cluster.stopLeader();
+        cluster.pass(Duration.ofMinutes(2));
+        cluster.lead();
+        running();
+        cluster.kubelet.slowToStop(true);
+        cluster.leader().orders("ops").stop(KEY, Optional.empty());
+        cluster.leader().orders("support").stop(KEY, Optional.empty());
+        cluster.kubelet.slowToStop(false);
+
+        assertThat(stored(RunResult.Stopped)).extracting(RecordedRun::startedBy, RecordedRun::stoppedBy)
+                .containsExactly("ci", "ops");
+    }
+
+    @Test
     void aRetryAndTheHistoryKeepTheParametersAndNoOtherVariableCanBeSet() {
         start("schedule: '@yearly', env: {E: e}, parameters: {A: a, B: $b}");
         WorkloadOrders orders = cluster.leader().orders();

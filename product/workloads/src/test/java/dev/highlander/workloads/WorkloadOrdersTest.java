@@ -13,11 +13,14 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadProcess;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.pipeline.desired.Overrides;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,9 +57,9 @@ class WorkloadOrdersTest {
     void aSuspensionSurvivesALeaderChangeAndAnyControllerCanResumeIt() {
         WorkloadController first = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
-        assertThat(first.orders().suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
+        assertThat(first.orders("ops").suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
         await().until(() -> cluster.keys("pods").isEmpty() && phase(first) == Phase.Suspended);
-        assertThat(first.orders().suspend(KEY)).isEqualTo("process default/p was suspended already");
+        assertThat(first.orders("support").suspend(KEY)).isEqualTo("process default/p was suspended already");
         first.close();
 
         WorkloadController next = lead(2, ENTRY);
@@ -66,6 +69,7 @@ class WorkloadOrdersTest {
 
         WorkloadController standby = start(3, ENTRY);
         await().until(standby::synced);
+        assertThat(List.of(next, standby)).map(WorkloadOrdersTest::suspendedBy).containsExactly("ops", "ops");
         assertThat(standby.orders().resume(KEY)).isEqualTo("process default/p is resumed");
         await().until(() -> cluster.processes().size() == 1);
         assertThat(standby.orders().resume(KEY)).isEqualTo("process default/p was not suspended");
@@ -136,7 +140,7 @@ class WorkloadOrdersTest {
             await().until(() -> changed.contains(KEY) && tenantChanges.get() == 1);
             assertThat(overrides.pause(KEY).map(Pause::tenant)).contains(true);
 
-            overrides.change(KEY, _ -> new Overrides.Entry(true, ""));
+            overrides.change(KEY, _ -> new Overrides.Entry(true, "", ""));
             assertThat(overrides.removePause(Optional.empty()).removed()).isTrue();
             await().until(() -> tenantChanges.get() == 2);
             assertThat(overrides.pause(KEY).map(Pause::tenant)).contains(false);
@@ -164,6 +168,25 @@ class WorkloadOrdersTest {
         await().until(() -> cluster.processes().size() == 1);
         assertThat(custom().at("/spec/suspend").asBoolean()).isFalse();
         assertThat(cluster.object(MAP)).isNull();
+    }
+
+    @Test
+    void aCustomResourceNamesWhoSuspendedItUntilItsSpecIsEdited() {
+        person.raw("/apis/highlander.plexobject.io/v1/namespaces/default/workloadprocesses", "POST", """
+                {"apiVersion": "highlander.plexobject.io/v1", "kind": "WorkloadProcess", "metadata": {"name": "p"},
+                 "spec": {"image": "busybox"}}
+                """);
+        WorkloadController standby = start(1);
+        await().until(() -> standby.synced() && !standby.reports().isEmpty());
+        standby.orders("ops").suspend(KEY);
+        await().until(() -> suspendedBy(standby).equals("ops"));
+
+        for (boolean suspend : List.of(false, true)) {
+            person.resources(WorkloadProcess.class).inNamespace("default").withName("p")
+                    .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"suspend\":" + suspend + "}}");
+            await().until(() -> standby.inspect(KEY).spec().orElseThrow().template().suspend() == suspend);
+            assertThat(suspendedBy(standby)).isEmpty();
+        }
     }
 
     @Test
@@ -212,6 +235,10 @@ class WorkloadOrdersTest {
         closed.add(client);
         closed.add(controller);
         return controller;
+    }
+
+    private static String suspendedBy(WorkloadController controller) {
+        return String.valueOf(controller.reports().getFirst().details().getOrDefault("suspendedBy", ""));
     }
 
     private static Phase phase(WorkloadController controller) {

@@ -294,6 +294,9 @@ class EverydayCommandsTest {
                     new CommandResult(2, "", "highlander: this needs the role operate; yours is read\n"));
         }
         assertThat(as(certificate("joe"), "resume", "beat").out).contains("was not suspended");
+        assertThat(as(certificate("joe"), "suspend", "report").code).isZero();
+        await().untilAsserted(() -> assertThat(run("describe", "report").out).containsPattern("Suspended: +by joe"));
+        assertThat(run("resume", "report", "--wait").code).isZero();
         assertThat(as(certificate("jim"), "leader").err).contains("requires a token");
     }
 

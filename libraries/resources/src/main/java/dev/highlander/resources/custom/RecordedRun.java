@@ -24,7 +24,15 @@ public record RecordedRun(
         @Field(doc = "Why it did not succeed.") String message,
         @Field(doc = "How many attempts it made.") int attemptCount,
         @Field(doc = "Its last attempts, oldest first, as far as they were observed and there is room.") List<Attempt> attempts,
-        @Field(doc = "The values of its cron job's parameters, as far as there is room.") Map<String, String> parameters) {
+        @Field(doc = "The values of its cron job's parameters, as far as there is room.") Map<String, String> parameters,
+        @Field(doc = "Who started it with `highlander run` or the console; empty for a scheduled time.") String startedBy,
+        @Field(doc = "Who stopped it.") String stoppedBy) {
+    /** Creates an instance without authors. */
+    public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
+            String message, int attemptCount, List<Attempt> attempts, Map<String, String> parameters) {
+        this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, parameters, "", "");
+    }
+
     /** Creates an instance without parameters. */
     public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
             String message, int attemptCount, List<Attempt> attempts) {
@@ -41,23 +49,25 @@ public record RecordedRun(
         result = requireNonNullElse(result, RunResult.Running);
         attempts = List.copyOf(requireNonNullElse(attempts, List.of()));
         parameters = Collections.unmodifiableMap(new TreeMap<>(requireNonNullElse(parameters, Map.of())));
+        startedBy = requireNonNullElse(startedBy, "");
+        stoppedBy = requireNonNullElse(stoppedBy, "");
     }
 
     /** Returns a copy with another outcome. */
     public RecordedRun with(RunResult outcome, String text, String endedAt) {
         return new RecordedRun(name, scheduledAt, startedAt, endedAt, outcome, text, attemptCount, attempts,
-                parameters);
+                parameters, startedBy, stoppedBy);
     }
 
     /** Returns a copy with other details of its attempts. */
     public RecordedRun withAttempts(List<Attempt> others) {
         return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, others,
-                parameters);
+                parameters, startedBy, stoppedBy);
     }
 
     /** Returns a copy with other {@code parameters}. */
     public RecordedRun withParameters(Map<String, String> others) {
         return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts,
-                others);
+                others, startedBy, stoppedBy);
     }
 }

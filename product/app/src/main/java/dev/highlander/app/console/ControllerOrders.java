@@ -19,50 +19,61 @@ import java.util.function.Supplier;
 /** Forwards the console's workload commands to the workload controller. */
 public final class ControllerOrders implements WorkloadControl {
     private final WorkloadController workloads;
+    private final String author;
 
     /** The controller may be the leader or a standby. */
     public ControllerOrders(WorkloadController workloads) {
+        this(workloads, "");
+    }
+
+    private ControllerOrders(WorkloadController workloads, String author) {
         this.workloads = workloads;
+        this.author = author;
+    }
+
+    @Override
+    public WorkloadControl by(String author) {
+        return new ControllerOrders(workloads, author);
     }
 
     @Override
     public String carryOut(Order order, Name workload) {
         WorkloadKey key = key(workload);
         return refusing(() -> switch (order) {
-            case SUSPEND -> workloads.orders().suspend(key);
-            case RESUME -> workloads.orders().resume(key);
-            case RESTART -> workloads.orders().restart(key);
-            case RUN -> workloads.orders().run(key);
+            case SUSPEND -> workloads.orders(author).suspend(key);
+            case RESUME -> workloads.orders(author).resume(key);
+            case RESTART -> workloads.orders(author).restart(key);
+            case RUN -> workloads.orders(author).run(key);
         });
     }
 
     @Override
     public String backfill(Name workload, Instant from, Instant to, boolean force) {
-        return refusing(() -> workloads.orders().backfill(key(workload), from, to, force));
+        return refusing(() -> workloads.orders(author).backfill(key(workload), from, to, force));
     }
 
     @Override
     public String cancelBackfill(Name workload) {
-        return refusing(() -> workloads.orders().cancelBackfill(key(workload)));
+        return refusing(() -> workloads.orders(author).cancelBackfill(key(workload)));
     }
 
     @Override
     public String switchover(Name workload, Optional<String> successor) {
-        return refusing(() -> workloads.orders().switchover(key(workload), successor));
+        return refusing(() -> workloads.orders(author).switchover(key(workload), successor));
     }
 
     @Override
     public String pause(Optional<Name> workload, String reason) {
         return refusing(() -> workload.isPresent()
-                ? workloads.orders().pause(key(workload.get()), reason)
-                : workloads.orders().pauseTenant(reason));
+                ? workloads.orders(author).pause(key(workload.get()), reason)
+                : workloads.orders(author).pauseTenant(reason));
     }
 
     @Override
     public String unpause(Optional<Name> workload) {
         return refusing(() -> workload.isPresent()
-                ? workloads.orders().unpause(key(workload.get()))
-                : workloads.orders().unpauseTenant());
+                ? workloads.orders(author).unpause(key(workload.get()))
+                : workloads.orders(author).unpauseTenant());
     }
 
     @Override
@@ -121,13 +132,13 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public StartedRun startRun(Name workload, Map<String, String> parameters) {
-        String run = refusing(() -> workloads.orders().startRun(key(workload), parameters));
+        String run = refusing(() -> workloads.orders(author).startRun(key(workload), parameters));
         return new StartedRun(run, key(workload) + " runs now, as job " + run);
     }
 
     @Override
     public String stop(Name workload, Optional<String> run) {
-        return refusing(() -> workloads.orders().stop(key(workload), run));
+        return refusing(() -> workloads.orders(author).stop(key(workload), run));
     }
 
     @Override

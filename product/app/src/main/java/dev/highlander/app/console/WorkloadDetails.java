@@ -257,7 +257,8 @@ public final class WorkloadDetails {
         Run.Summary job = run.summary();
         RecordedRun recorded = run.recorded();
         return new WorkloadDetail.Run(job.job(), job.scheduledAt(), job.startedAt(), job.finishedAt(), job.result(),
-                job.failure(), recorded.result().name(), recorded.attemptCount());
+                job.failure(), recorded.result().name(), recorded.attemptCount(), recorded.startedBy(),
+                recorded.stoppedBy());
     }
 
     private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {

@@ -46,6 +46,9 @@ final class Description {
         if (detail.has("lastError") && !cause.path("message").asText().contains(text(detail, "lastError"))) {
             field("Last error", text(detail, "lastError"));
         }
+        if (detail.path("details").has("suspendedBy")) {
+            field("Suspended", "by " + detail.at("/details/suspendedBy").asText());
+        }
         if (detail.at("/details/paused").asBoolean()) {
             field("Paused", detail.at("/details/pauseMessage").asText("yes"));
         }
@@ -176,11 +179,12 @@ final class Description {
         if (cron.hasNonNull("backlog")) {
             backlog(cron.path("backlog"));
         }
-        section("Runs", List.of("JOB", "RESULT", "ATTEMPTS", "SCHEDULED", "STARTED", "FINISHED", "MESSAGE"),
+        section("Runs", List.of("JOB", "RESULT", "ATTEMPTS", "SCHEDULED", "STARTED", "FINISHED", "BY", "MESSAGE"),
                 reversed(cron.path("runs")),
                 run -> List.of(text(run, "job"), text(run, run.has("outcome") ? "outcome" : "result"),
                         text(run, "attempts"), time(run, "scheduledAt", "manual"),
-                        time(run, "startedAt", "-"), time(run, "finishedAt", "-"), run.path("message").asText()));
+                        time(run, "startedAt", "-"), time(run, "finishedAt", "-"), RunsCommand.authors(run),
+                        run.path("message").asText()));
     }
 
     /** Its times are in RFC 3339, as {@code run --for} takes them. */

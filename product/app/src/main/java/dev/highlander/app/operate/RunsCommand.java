@@ -11,10 +11,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Parameters;
 public final class RunsCommand extends ConsoleCommand {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Duration DEFAULT_PERIOD = Duration.ofHours(24);
+    private static final List<String> COLUMNS = List.of("JOB", "RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS",
+            "RESULT", "PARAMETERS", "BY", "CAUSE");
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "The cron job, as backup or default/backup. Default: all.")
     String name = "";
@@ -125,38 +129,56 @@ public final class RunsCommand extends ConsoleCommand {
     }
 
     private void printTable(JsonNode runs) throws IOException {
-        boolean showsParameters = !runs.findValues("parameters").isEmpty();
-        Table table = new Table(row(showsParameters, "JOB", "RUN", "SCHEDULED", "STARTED", "DURATION", "ATTEMPTS",
-                "RESULT", "PARAMETERS", "CAUSE"));
+        Set<String> hidden = new HashSet<>();
+        if (!name.isEmpty()) {
+            hidden.add("JOB");
+        }
+        if (runs.findValues("parameters").isEmpty()) {
+            hidden.add("PARAMETERS");
+        }
+        if (runs.valueStream().allMatch(run -> authors(run).isEmpty())) {
+            hidden.add("BY");
+        }
+        Table table = new Table(row(hidden, COLUMNS.toArray(String[]::new)));
         for (JsonNode listed : runs) {
             RecordedRun run = JSON.treeToValue(listed, RecordedRun.class);
             String job = listed.path("namespace").asText() + "/" + listed.path("workload").asText();
             String started = run.result() == RunResult.Waiting ? "" : run.startedAt();
-            table.row(row(showsParameters, job, run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
+            table.row(row(hidden, job, run.name(), time(run.scheduledAt(), "manual"), time(started, "-"),
                     duration(started, run.finishedAt(), run.result()),
-                    Integer.toString(run.attemptCount()), run.result().name(), parameters(run), cause(run)));
+                    Integer.toString(run.attemptCount()), run.result().name(), parameters(run), authors(listed),
+                    cause(run)));
             for (int i = 0; output.form == OutputOptions.Form.wide && i < run.attempts().size(); i++) {
                 Attempt attempt = run.attempts().get(i);
                 String server = attempt.server().isEmpty() ? "" : " on " + attempt.server();
-                table.row(row(showsParameters, "", "  attempt " + number(run, i) + server, "",
+                table.row(row(hidden, "", "  attempt " + number(run, i) + server, "",
                         time(attempt.startedAt(), "-"),
                         duration(attempt.startedAt(), attempt.finishedAt(), attempt.result()),
-                        "", attempt.result().name(), "", attempt.message()));
+                        "", attempt.result().name(), "", "", attempt.message()));
             }
         }
         table.print(out());
     }
 
-    /** The job, in the first column, is left out if the command names it. The parameters come before the last column. */
-    private List<String> row(boolean showsParameters, String... cells) {
-        List<String> row = new ArrayList<>(List.of(cells));
-        if (!showsParameters) {
-            row.remove(row.size() - 2);
-        }
-        if (!name.isEmpty()) {
-            row.removeFirst();
+    /** Takes a cell for each of the {@link #COLUMNS}. */
+    private static List<String> row(Set<String> hidden, String... cells) {
+        List<String> row = new ArrayList<>();
+        for (int i = 0; i < cells.length; i++) {
+            if (!hidden.contains(COLUMNS.get(i))) {
+                row.add(cells[i]);
+            }
         }
         return row;
+    }
+
+    /** Who started a run and who stopped it, as in {@code ci, stopped by ops}; empty if neither is known. */
+    static String authors(JsonNode run) {
+        String startedBy = run.path("startedBy").asText();
+        String stoppedBy = run.path("stoppedBy").asText();
+        if (stoppedBy.isEmpty()) {
+            return startedBy;
+        }
+        return (startedBy.isEmpty() ? "" : startedBy + ", ") + "stopped by " + stoppedBy;
     }
 
     private static String parameters(RecordedRun run) {

@@ -124,9 +124,17 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
      * @param result {@code Waiting}, {@code Running}, {@code Succeeded}, {@code Stopped} or {@code Failed}
      * @param outcome the same, but a failure may also be {@code TimedOut} or {@code Interrupted}
      * @param message why it failed; may be empty
+     * @param startedBy the author of a manual run; may be empty, as may {@code stoppedBy}
      */
     public record Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt,
-            Optional<Instant> finishedAt, String result, String message, String outcome, int attempts) {
+            Optional<Instant> finishedAt, String result, String message, String outcome, int attempts,
+            String startedBy, String stoppedBy) {
+        /** Without authors. */
+        public Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt, Optional<Instant> finishedAt,
+                String result, String message, String outcome, int attempts) {
+            this(job, scheduledAt, startedAt, finishedAt, result, message, outcome, attempts, "", "");
+        }
+
         /** Without a count of attempts. */
         public Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt, Optional<Instant> finishedAt,
                 String result, String message) {

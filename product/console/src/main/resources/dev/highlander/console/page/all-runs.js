@@ -2,7 +2,7 @@
 
 import { $, api, now, open, refresh } from './link.js';
 import { children } from './morph.js';
-import { runBadge, runDuration, runParameters, runStart, serverColumn } from './runs.js';
+import { authorColumn, runBadge, runDuration, runParameters, runStart, serverColumn } from './runs.js';
 import { pager, table } from './table.js';
 import { fullName, h, trouble, workloadAddress } from './view.js';
 
@@ -68,7 +68,7 @@ function draw(found) {
   children($('summary'), [summary(found)]);
   $('tally').textContent = matches > runs.length ? `the newest ${number(runs.length)} of ${number(matches)}` : number(matches);
   children($('runs'), [
-    table(COLUMNS.toSpliced(3, 0, ...serverColumn(runs)), runs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE),
+    table(COLUMNS.toSpliced(3, 0, ...authorColumn(runs), ...serverColumn(runs)), runs.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE),
       { caption: 'Runs, newest first', empty: 'No run matches the filters.', key: (run) => addressOf(run) + run.startedAt }),
     pager({ page, pageSize: PAGE_SIZE, matches: runs.length }, 'runs')]);
 }

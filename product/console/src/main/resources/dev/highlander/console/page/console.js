@@ -15,7 +15,7 @@ const NO_FILTER = Object.fromEntries(['filter', ...MENUS].map((name) => [name, '
 
 /** A column with `applies` is shown only if it applies to a row of the page. */
 const WORKLOAD_COLUMNS = [
-  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w)] },
+  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w), suspendedBy(w)] },
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Schedule', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? schedule(w.details) : '') },
@@ -31,6 +31,7 @@ const POD_COLUMNS = [
   { title: 'Age', sort: 'age', style: 'num', cell: (p) => sinceText(p.createdAt, 'span') }];
 
 const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== w.phase ? h('span', { class: 'note' }, w.details.reason) : '');
+const suspendedBy = ({ details: d }) => (d.suspendedBy ? h('span', { class: 'note author' }, `suspended by ${d.suspendedBy}`) : '');
 
 function schedule({ schedule: text, suspend, nextScheduleTime }) {
   const next = nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : '';

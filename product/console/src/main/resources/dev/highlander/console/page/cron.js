@@ -3,7 +3,7 @@
 import { stopRun } from './actions.js';
 import { $, ages, now, request } from './link.js';
 import { children } from './morph.js';
-import { followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone, serverColumn } from './runs.js';
+import { authorColumn, followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone, serverColumn } from './runs.js';
 import { pager, table } from './table.js';
 import { duration, fact, h, isHostProgram, plainLog, problem, sinceText, svg, timestamp, workloadAddress } from './view.js';
 
@@ -56,6 +56,7 @@ function draw() {
       { title: 'Result', style: 'badge', cell: runBadge },
       { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
       { title: 'Started', cell: runStart },
+      ...authorColumn(runs),
       ...serverColumn(runs),
       { title: 'Attempts', style: 'num', cell: (run) => String(run.attemptCount ?? 0) },
       { title: 'Duration', style: 'num', cell: runDuration },

@@ -15,6 +15,10 @@ let reading = false;
 export const runTone = ({ result }) => TONES[result] ?? '';
 export const runParameters = (run) => Object.entries(run.parameters ?? {})
   .map(([name, value]) => h('span', { class: 'note parameter' }, `${name}=${value}`));
+/** The column of who started and who stopped each run; none if no run has an author. */
+export const authorColumn = (runs) => (runs.some((run) => run.startedBy || run.stoppedBy) ? [{ title: 'By', cell: authors }] : []);
+const authors = ({ startedBy, stoppedBy }) => [h('span', { class: 'author' }, startedBy || (stoppedBy ? '' : '–')),
+  stoppedBy ? h('span', { class: 'note author' }, `stopped by ${stoppedBy}`) : ''];
 /** The column of the server of each run's last attempt; none for runs of containers. */
 export const serverColumn = (runs) => (runs.some(serverOf) ? [{ title: 'Server', cell: (run) => serverOf(run) ?? '–' }] : []);
 const serverOf = (run) => run.attempts?.at(-1)?.server;

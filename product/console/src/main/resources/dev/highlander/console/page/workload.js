@@ -95,6 +95,7 @@ function status(w) {
     h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status' }, workloadState(w), ' ',
       w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
       w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
+    w.details.suspendedBy ? h('p', { class: 'cause author', id: 'suspended-by' }, `Suspended by ${w.details.suspendedBy}`) : '',
     w.details.paused ? h('p', { class: 'cause care', id: 'pause' }, badge('care', 'Paused'), ' ', w.details.pauseMessage ?? '') : '',
     w.details.failoverPhase ? h('p', { class: 'cause care', id: 'failover' }, badge('care', `Failover: ${w.details.failoverPhase}`), ' ',
       w.details.failoverMessage === w.cause.message ? '' : w.details.failoverMessage) : '',

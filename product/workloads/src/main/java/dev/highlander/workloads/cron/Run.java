@@ -8,6 +8,7 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.internal.Retries;
+import dev.highlander.workloads.internal.desired.Authors;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
 import dev.highlander.workloads.render.MarkedObject;
@@ -84,7 +85,8 @@ public record Run(Job job) {
         RunResult result = needsNextJob() ? RunResult.Running : outcome.result();
         RecordedRun run = new RecordedRun(runName(), Objects.toString(scheduledTime(), ""),
                 runStartedAt().toString(), "", result, outcome.waitsFor(), outcome.attemptCount(), outcome.attempts(),
-                RunParameters.values(job));
+                RunParameters.values(job), Authors.read(job, Authors.STARTED_BY),
+                result == RunResult.Succeeded ? "" : Authors.read(job, Authors.STOPPED_BY));
         if (!result.hasEnded()) {
             return run;
         }

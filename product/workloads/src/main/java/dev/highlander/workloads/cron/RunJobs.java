@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.RestartPolicy;
+import dev.highlander.workloads.internal.desired.Authors;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.policy.DelayedRetries;
 import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
@@ -60,6 +61,7 @@ final class RunJobs {
     static Job successor(CronState state, Run old) {
         Job job = create(state.cron(), "r" + Integer.toHexString(old.uid().hashCode()),
                 inheritedAnnotations(old, state.now()));
+        Authors.markStart(job, Authors.read(old.job(), Authors.STARTED_BY));
         PodTemplateSpec pod = job.getSpec().getTemplate();
         if (HostProgram.isIn(pod.getSpec())) {
             pod.getMetadata().getAnnotations().put(ArchivedLog.RUN_ANNOTATION, old.runName());

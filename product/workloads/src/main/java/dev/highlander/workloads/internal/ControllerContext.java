@@ -149,7 +149,7 @@ public final class ControllerContext implements AutoCloseable {
         metrics = new MetricsRecorder(time, listener);
         snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
                 predecessors, records, tracker, guards, statuses, clock);
-        reports = new WorkloadReports(snapshots, statuses, watchedLeases, access != Access.CLUSTER);
+        reports = new WorkloadReports(snapshots, desired, statuses, watchedLeases, access != Access.CLUSTER);
         injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,
                 cache.deletions(), changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);

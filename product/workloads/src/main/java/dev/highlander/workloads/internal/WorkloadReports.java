@@ -10,6 +10,7 @@ import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.failover.lease.WatchedLeases;
+import dev.highlander.workloads.internal.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
 import dev.highlander.workloads.internal.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
@@ -32,7 +33,8 @@ import java.util.OptionalLong;
  *
  * @param storedOnly whether it runs outside a controller, and so knows neither the pauses nor the time zone that the stored status reflects
  */
-public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, WatchedLeases leases,
+public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, StatusCache statuses,
+        WatchedLeases leases,
         boolean storedOnly) {
     /** Runs the pipeline without its apply stage. */
     public WorkloadReport of(WorkloadKey key) {
@@ -43,6 +45,10 @@ public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, Wa
         String note = note(snapshot, plan);
         if (!note.isEmpty()) {
             details.put("note", note);
+        }
+        String suspendedBy = desired.suspendedBy(key);
+        if (!suspendedBy.isEmpty()) {
+            details.put("suspendedBy", suspendedBy);
         }
         if (storedOnly) {
             WorkloadStatus stored = UnknownStatus.orStored(snapshot.resource(), snapshot.now());

@@ -12,6 +12,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.workloads.internal.backlog.FirstSchedule;
 import dev.highlander.workloads.internal.backlog.TimeRange;
+import dev.highlander.workloads.internal.desired.Authors;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.cache.ReferencedResources;
 import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
@@ -208,6 +209,14 @@ public final class DesiredStates {
         }
         DesiredState declared = declared(key);
         return entry(key).isPresent() ? overrides.applyTo(key, declared) : declared;
+    }
+
+    /** Who has suspended a workload by an order; empty if it is not suspended, or if that is unknown. */
+    public String suspendedBy(WorkloadKey key) {
+        if (entry(key).isPresent()) {
+            return overrides.entry(key).suspendedBy();
+        }
+        return resource(key).map(Authors::ofSuspension).orElse("");
     }
 
     /** The entry of the config file that is in force for a key. */

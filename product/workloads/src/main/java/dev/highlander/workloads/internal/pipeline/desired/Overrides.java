@@ -45,6 +45,7 @@ public final class Overrides {
     public static final String RESTARTED_AT = "k8-highlander.io/restarted-at";
 
     private static final String SUSPENDED = "suspended";
+    private static final String SUSPENDED_BY = "suspendedBy";
     private static final String RESTARTED = "restartedAt";
     /** The tenant's pause. Released controllers ignore and keep every key that does not begin with a kind. */
     private static final String TENANT_PAUSE = "paused";
@@ -63,9 +64,9 @@ public final class Overrides {
 
     private record Applied(Workload declared, String text, DesiredState desired) {}
 
-    /** The override of one workload; {@code restartedAt} is empty if it was never restarted. */
-    public record Entry(boolean suspended, String restartedAt) {
-        private static final Entry NONE = new Entry(false, "");
+    /** The override of one workload; {@code restartedAt} is empty if it was never restarted, and {@code suspendedBy} if no author is known. */
+    public record Entry(boolean suspended, String restartedAt, String suspendedBy) {
+        private static final Entry NONE = new Entry(false, "", "");
     }
 
     /** Whether there was a pause to remove, and which pauses remain. */
@@ -181,6 +182,11 @@ public final class Overrides {
                 entry.restartedAt().isEmpty() ? Map.of() : Map.of(RESTARTED_AT, entry.restartedAt()))));
     }
 
+    /** The override of a workload, from the cache. */
+    public Entry entry(WorkloadKey key) {
+        return entryOf(cached(), key);
+    }
+
     /** Updates the override of a workload, and returns the previous one. */
     public Entry change(WorkloadKey key, UnaryOperator<Entry> next) {
         return entryOf(update(data -> {
@@ -262,6 +268,9 @@ public final class Overrides {
         if (intervention.suspended()) {
             tree.put(SUSPENDED, true);
         }
+        if (!intervention.suspendedBy().isEmpty()) {
+            tree.put(SUSPENDED_BY, intervention.suspendedBy());
+        }
         if (!intervention.restartedAt().isEmpty()) {
             tree.put(RESTARTED, intervention.restartedAt());
         }
@@ -275,7 +284,8 @@ public final class Overrides {
             boolean valid = tree.isObject() && (!tree.has(SUSPENDED) || tree.get(SUSPENDED).isBoolean())
                     && (!tree.has(RESTARTED) || tree.get(RESTARTED).isTextual());
             return valid
-                    ? Optional.of(new Entry(tree.path(SUSPENDED).asBoolean(), tree.path(RESTARTED).asText()))
+                    ? Optional.of(new Entry(tree.path(SUSPENDED).asBoolean(), tree.path(RESTARTED).asText(),
+                            tree.path(SUSPENDED_BY).asText()))
                     : Optional.empty();
         } catch (JsonProcessingException e) {
             return Optional.empty();

@@ -161,14 +161,14 @@ final class NoticeRules {
         Attempt last = run.attempts().getLast();
         if (LogTail.mayHavePrinted(last)) {
             String job = seen.workload().substring(seen.workload().indexOf('/') + 1);
-            output = output.add(Notice.of(NoticeType.RunOutput, seen.workload(), time,
+            output = output.add(withAuthor(Notice.of(NoticeType.RunOutput, seen.workload(), time,
                     "run " + run.name()
                             + (LogTail.isUnread(last)
                                     ? " succeeded, but its output could not be checked"
                                     : " succeeded with output")
                             + "; see `highlander logs " + job + " --run " + run.name()
                             + "`",
-                    last.output()).on(last.server()));
+                    last.output()).on(last.server()), run));
         }
     }
 
@@ -207,11 +207,20 @@ final class NoticeRules {
     private Notice noticeOf(RecordedRun run) {
         NoticeType failure = run.result() == RunResult.TimedOut ? NoticeType.RunTimedOut : NoticeType.RunFailed;
         boolean failed = run.result().isFailure();
-        return Notice.of(failed ? failure : NoticeType.RunSucceeded, seen.workload(), seconds(run.finishedAt()),
-                "run " + run.name() + (failed ? ": " + run.message() : " succeeded"),
-                run.attempts().reversed().stream().map(Attempt::output).filter(output -> !output.isEmpty()).findFirst()
-                        .orElse(""))
+        Notice notice = Notice
+                .of(failed ? failure : NoticeType.RunSucceeded, seen.workload(), seconds(run.finishedAt()),
+                        "run " + run.name() + (failed ? ": " + run.message() : " succeeded"),
+                        run.attempts().reversed().stream().map(Attempt::output).filter(output -> !output.isEmpty())
+                                .findFirst()
+                                .orElse(""))
                 .on(run.attempts().isEmpty() ? "" : run.attempts().getLast().server());
+        return withAuthor(notice, run);
+    }
+
+    private static Notice withAuthor(Notice notice, RecordedRun run) {
+        return run.startedBy().isEmpty()
+                ? notice
+                : notice.withRemark("started by " + PlainText.clean(run.startedBy()).replace('\n', ' '));
     }
 
     private void checkCrashes(List<Long> newestFirst, long since) {

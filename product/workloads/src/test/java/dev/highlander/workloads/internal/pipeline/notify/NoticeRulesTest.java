@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,16 @@ class NoticeRulesTest {
         assertThat(after(200_000, Health.SUSPENDED)).isEmpty();
         runs.add(run(now, RunResult.Succeeded));
         assertThat(after(5, Health.HEALTHY)).containsExactly(NoticeType.Recovered);
+    }
+
+    @Test
+    void aManualRunsNoticeNamesItsAuthorOnOneLine() {
+        String time = Instant.ofEpochSecond(now).toString();
+        runs.add(new RecordedRun("a-x", "", time, time, RunResult.Failed, "it broke", 1, List.of(), Map.of(), "c\ni",
+                ""));
+
+        assertThat(after(5, Health.UNHEALTHY)).containsExactly(NoticeType.RunFailed);
+        assertThat(changes.getLast().cause()).isEqualTo("run a-x: it broke; started by c i");
     }
 
     @Test
