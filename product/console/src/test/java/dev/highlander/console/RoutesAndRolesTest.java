@@ -191,6 +191,16 @@ class RoutesAndRolesTest {
     }
 
     @Test
+    void aFailoverIsForcedOnlyByAnOperatorWhoConfirmsThatTheServerIsOff() throws Exception {
+        String force = "POST /api/servers/gone/remove?forceFailover=true";
+
+        assertThat(team.send("ops", force).status()).isEqualTo(400);
+        assertThat(team.send("support", force + "&confirmOff=true").status()).isEqualTo(403);
+        assertThat(team.send("ops", force + "&confirmOff=true").body()).contains("forced");
+        assertThat(team.send("ops", "POST /api/servers/one/remove?confirmOff=true").body()).contains("removed");
+    }
+
+    @Test
     void aRefusalSaysWhatTheTokenIsFor() throws Exception {
         assertThat(team.send("ci", "POST /api/workloads/blog/backup/run").body())
                 .contains(

@@ -215,5 +215,10 @@ final class TeamConsole implements AutoCloseable {
         public String remove(String name, boolean confirmedOff) {
             return "removed";
         }
+
+        @Override
+        public String removeAndForceFailover(String name) {
+            return "forced";
+        }
     }
 }

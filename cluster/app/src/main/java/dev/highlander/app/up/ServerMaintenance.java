@@ -106,6 +106,20 @@ record ServerMaintenance(KubernetesClient client, String self, ClockOffsets cloc
         });
     }
 
+    @Override
+    public String removeAndForceFailover(String name) {
+        // Read first, so that an epoch which the server begins after its removal is never forced.
+        ServerLeases leases = call(() -> ServerLeases.read(client, name));
+        if (call(() -> client.nodes().withName(name).get() != null)) {
+            return remove(name, true) + ". " + leases.force();
+        }
+        if (leases.isEmpty()) {
+            throw new RefusedException("no server is called " + name
+                    + ", and no lease is held by a removed one of that name; `highlander servers` lists the servers");
+        }
+        return "server " + name + " was removed before. " + leases.force();
+    }
+
     private Server server(Node node, List<Node> nodes) {
         String name = node.getMetadata().getName();
         List<Program> programs = activePods(name).stream().map(pod -> program(pod, nodes)).toList();

@@ -11,8 +11,10 @@ import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.memory.MemoryStore;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -22,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -122,14 +125,74 @@ class ServerNodesTest {
         podOnTwo("worker", "WorkloadProcess", "");
         assertThatThrownBy(() -> maintenance.remove("two", true)).hasMessageContaining("is running");
 
-        Node node = client.nodes().withName("two").require();
-        node.getStatus().getConditions().getFirst().setStatus("Unknown");
-        client.resource(node).updateStatus();
+        silenceTwo();
         maintenance.drain("two");
         assertThatThrownBy(() -> maintenance.remove("two", false)).hasMessageContaining("could run twice");
 
         maintenance.remove("two", true);
         assertThat(maintenance.list()).isEmpty();
+    }
+
+    @Test
+    void aForcedFailoverCoversOnlyTheLeasesThatAServerWhichIsOffCertainlyHolds() {
+        server("two", "127.0.0.2", 10250);
+        lease("worker", "two", "pod", "");
+        lease("elsewhere", "one", "pod", "");
+        lease("released", "two", "", "");
+        lease("restored", "two", "pod", "lost-changes");
+        assertThatThrownBy(() -> maintenance.removeAndForceFailover("two")).hasMessageContaining("is running");
+        assertThat(forcedLeases()).isEmpty();
+        silenceTwo();
+
+        assertThat(maintenance.removeAndForceFailover("two")).contains("is removed",
+                "Forced the failover of default/worker (epoch 7)", "runs twice", "keep waiting: default/restored");
+        assertThat(forcedLeases()).containsExactly("worker=7");
+        assertThat(maintenance.list()).isEmpty();
+    }
+
+    @Test
+    void aPlainRemovalForcesNothingButTheFailoverCanBeForcedLater() {
+        server("two", "127.0.0.2", 10250);
+        lease("worker", "two", "pod", "");
+        silenceTwo();
+        maintenance.remove("two", true);
+        assertThat(forcedLeases()).isEmpty();
+
+        assertThatThrownBy(() -> maintenance.removeAndForceFailover("tow")).hasMessageContaining("no server is called");
+        assertThat(maintenance.removeAndForceFailover("two")).contains("was removed before");
+        assertThat(forcedLeases()).containsExactly("worker=7");
+    }
+
+    @Test
+    void anEpochThatBeginsDuringTheRemovalIsNotForced() {
+        lease("worker", "two", "pod", "");
+        ServerLeases leases = ServerLeases.read(client, "two");
+        client.leases().inNamespace("default").withName("worker").patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"annotations\":{\"" + LeaseRecord.Field.EPOCH.annotation() + "\":\"8\"}}}");
+
+        leases.force();
+
+        assertThat(forcedLeases()).containsExactly("worker=7");
+    }
+
+    private void silenceTwo() {
+        Node node = client.nodes().withName("two").require();
+        node.getStatus().getConditions().getFirst().setStatus("Unknown");
+        client.resource(node).updateStatus();
+    }
+
+    private void lease(String name, String node, String holder, String recordedUid) {
+        LeaseRecord record = new LeaseRecord("", Map.of(LeaseRecord.Field.EPOCH, "7", LeaseRecord.Field.NODE, node,
+                LeaseRecord.Field.HOLDER, holder, LeaseRecord.Field.RECORDED_UID, recordedUid));
+        client.resource(record.json(name)).inNamespace("default").create();
+    }
+
+    /** Each as {@code NAME=EPOCH}. */
+    private List<String> forcedLeases() {
+        String annotation = LeaseRecord.Field.FORCE_FAILOVER.annotation();
+        return client.leases().inNamespace("default").list().getItems().stream().map(Lease::getMetadata)
+                .filter(lease -> lease.getAnnotations().containsKey(annotation))
+                .map(lease -> lease.getName() + "=" + lease.getAnnotations().get(annotation)).toList();
     }
 
     private ServerControl.Server two() {

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TeamTest {
     private static final String CONFIGURATION = """
-            console: {usersFile: %s}
+            console: {usersFile: USERS}
             workloads:
               processes:
                 - {name: migrate, namespace: shop, command: [sh, -c, 'echo private; exec sleep 7130']}
@@ -51,7 +51,7 @@ class TeamTest {
         }
         Path users = Files.writeString(folder.resolve("users"),
                 "ops operate " + token("ops") + "\nci run " + token("ci") + " shop/migrate\n" + token("mistaken"));
-        Path config = Files.writeString(folder.resolve("up.yaml"), CONFIGURATION.formatted(users));
+        Path config = Files.writeString(folder.resolve("up.yaml"), CONFIGURATION.replace("USERS", users.toString()));
         up = ChildUp.start(folder.resolve("log"), Map.of(), List.of(), "--config", config.toString(), "--data-dir",
                 folder.resolve("data").toString(), "--require-token").awaitAnnounced();
         for (String job : List.of("shop/migrate", "blog/migrate")) {
@@ -113,7 +113,16 @@ class TeamTest {
         assertThat(as("data/console-token", "suspend", "blog/migrate").code()).isZero();
 
         await().untilAsserted(
-                () -> assertThat(as("ops", "describe", "blog/migrate").out()).contains("Suspended:   by console-token"));
+                () -> assertThat(as("ops", "describe", "blog/migrate").out())
+                        .contains("Suspended:   by console-token"));
+    }
+
+    @Test
+    void forcingAFailoverNeedsAConfirmationAndAKnownServer() {
+        assertThat(as("ops", "servers", "remove", "gone", "--force-failover").err()).contains("runs twice",
+                "add --confirm-off");
+        assertThat(as("ops", "servers", "remove", "gone", "--force-failover", "--confirm-off").err())
+                .contains("no server is called gone");
     }
 
     private static String token(String user) {

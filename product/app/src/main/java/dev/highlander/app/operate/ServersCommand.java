@@ -93,6 +93,12 @@ public final class ServersCommand extends ConsoleCommand {
 
         /** Returns the console's message. */
         final String send(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
+            return respond(console, query).path("message").asText();
+        }
+
+        /** Returns the console's whole response. */
+        final JsonNode respond(ConsoleClient console, Map<String, String> query)
+                throws IOException, InterruptedException {
             // Ignoring --url there would send the order to another cluster.
             if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
                 throw new UserError("put the options after `servers " + spec.name() + "`");
@@ -100,7 +106,7 @@ public final class ServersCommand extends ConsoleCommand {
             if (!name.matches("[a-z0-9][-a-z0-9.]*")) {
                 throw new UserError("found `" + name + "`, expected a name that `highlander servers` lists");
             }
-            return console.order(PATH + "/" + name + "/" + spec.name(), spec.name(), query).path("message").asText();
+            return console.order(PATH + "/" + name + "/" + spec.name(), spec.name(), query);
         }
     }
 
@@ -212,15 +218,30 @@ public final class ServersCommand extends ConsoleCommand {
     @Command(name = "remove", mixinStandardHelpOptions = true, description = {
         "Removes a server that is off, so that its programs start on other servers.",
         "If it is only cut off from the network, programs without failover then run twice."}, footer = {"",
-            "Examples:", "  highlander servers remove three --confirm-off", "",
+            "Examples:", "  highlander servers remove three --confirm-off",
+            "  highlander servers remove three --confirm-off --force-failover", "",
             "Exit code 0, 1 if it is refused, 2 for an unknown server."})
     static final class Remove extends Order {
         @Option(names = "--confirm-off", description = "You have made sure that the server is off. Not needed if a drain has left no program on it.")
         boolean confirmOff;
 
+        @Option(names = "--force-failover", description = "With --confirm-off, also start its programs with failover without waiting for witnesses. One that still runs there then runs twice. Also works after the server was removed.")
+        boolean forceFailover;
+
         @Override
         int ask(ConsoleClient console) throws IOException, InterruptedException {
-            out().println(send(console, Map.of("confirmOff", Boolean.toString(confirmOff))));
+            if (forceFailover && !confirmOff) {
+                throw new UserError("after --force-failover, a program that still runs on server " + name
+                        + " runs twice. Make sure that the server is off, and then add --confirm-off");
+            }
+            JsonNode response = respond(console, Map.of("confirmOff", Boolean.toString(confirmOff), "forceFailover",
+                    Boolean.toString(forceFailover)));
+            out().println(response.path("message").asText());
+            if (forceFailover && !response.path("forceFailover").asBoolean()) {
+                out().flush();
+                throw new ConsoleClient.RefusedException(HttpURLConnection.HTTP_CONFLICT,
+                        "no failover was forced, which needs version 0.10.0 or later; repeat this on an upgraded server");
+            }
             return ExitCode.OK;
         }
     }

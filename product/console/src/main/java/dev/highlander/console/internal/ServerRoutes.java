@@ -20,6 +20,9 @@ public record ServerRoutes(StatusSource source) {
                 return BufferedResponse.success(route == Route.SERVERS ? servers.list() : servers.stopBlockers());
             }
             String name = path.substring("/api/servers/".length(), path.lastIndexOf('/'));
+            if (route == Route.REMOVE_SERVER && query.flag("forceFailover")) {
+                return forceFailover(servers, name, query, author);
+            }
             List<String> known = servers.list().stream().map(ServerControl.Server::name).toList();
             if (!known.contains(name)) {
                 return BufferedResponse.error(404,
@@ -38,5 +41,16 @@ public record ServerRoutes(StatusSource source) {
         } catch (RefusedException e) {
             return BufferedResponse.error(409, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The server need not be listed, because it may have been removed before. */
+    private static BufferedResponse forceFailover(ServerControl servers, String name, QueryParameters query,
+            String author) {
+        if (!name.matches("[a-z0-9][-a-z0-9.]*") || !query.flag("confirmOff")) {
+            throw new InvalidRequest(400, "forceFailover needs the name of a server, and confirmOff=true");
+        }
+        String message = servers.removeAndForceFailover(name);
+        OrderLog.write(Route.REMOVE_SERVER, "server", name, author, message);
+        return BufferedResponse.success(Map.of("message", message, "forceFailover", true));
     }
 }

@@ -21,6 +21,14 @@ public interface ServerControl {
      */
     String remove(String name, boolean confirmedOff);
 
+    /**
+     * Removes a server that is known to be off, unless it has been removed already, and forces the failover of the
+     * leases that it holds. Returns a message for the user.
+     */
+    default String removeAndForceFailover(String name) {
+        throw new RefusedException("this controller cannot force a failover");
+    }
+
     /** Why no server should be stopped now, in sentences for the user. Empty if any one server may be stopped. */
     default List<String> stopBlockers() {
         throw new RefusedException("this controller cannot tell whether a server may be stopped");

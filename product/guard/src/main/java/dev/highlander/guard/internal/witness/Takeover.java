@@ -61,8 +61,13 @@ public final class Takeover {
 
         /** What this means for a Lease, and what an operator can do. */
         public String explain(WitnessedLease lease, String namespace, String name) {
-            String remedy = ", so the old holder may still run; the failover waits for the outage tolerance."
-                    + " If its program has certainly stopped: " + lease.forceCommand(namespace, name);
+            return explain(lease, "If its program has certainly stopped: " + lease.forceCommand(namespace, name));
+        }
+
+        /** The same with another sentence on how to force the failover. */
+        public String explain(WitnessedLease lease, String howToForce) {
+            String remedy = ", so the old holder may still run; the failover waits for the outage tolerance. "
+                    + howToForce;
             return switch (this) {
                 case NONE -> "";
                 case VOUCHED -> "the holder does not renew its lease, and its witnesses give no clearance";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.guard.internal.witness.Takeover.Obstacle;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.GuardedPods;
@@ -16,6 +17,7 @@ import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.guard.failover.lease.LeaseView.State;
 import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
+import dev.highlander.workloads.internal.guard.failover.lease.Protection;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
@@ -358,6 +360,20 @@ class GuardPlannerTest {
         assertThat(plan()).isEqualTo("free");
         view = view(State.VOUCHED, HELD);
         assertThat(plan()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, '', highlander servers remove node-1 --confirm-off --force-failover",
+        "true, lost-changes, kubectl -n", "false, '', kubectl -n"})
+    void theRemedyForAWaitNeedsNoKubectlIfTheLeaseReliablyNamesAServer(boolean host, String recordedUid,
+            String command) {
+        Pod pod = pod("new", "node-2", MAIN);
+        pod.getSpec().setNodeSelector(host ? Map.of(HostProgram.NODE_LABEL, "true") : Map.of());
+        view = new LeaseView(State.AWAITING_WITNESSES, HELD.with(Field.RECORDED_UID, recordedUid),
+                Obstacle.NO_RESPONSE);
+
+        assertThat(Protection.of(new ObservedLease("lease", List.of(pod), view)).orElseThrow().message())
+                .contains(command);
     }
 
     private void neighbour(String yaml) {

@@ -1,7 +1,10 @@
 package dev.highlander.workloads.internal.guard.failover.lease;
 
+import dev.highlander.guard.internal.witness.Takeover;
 import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.pod.GateVersion;
@@ -28,8 +31,7 @@ public record Protection(State state, String message, List<String> witnesses) {
         return switch (view.state()) {
             case VOUCHED -> Optional.of(new Protection(State.OnWitnesses, ON_WITNESSES, names));
             case AWAITING_WITNESSES ->
-                Optional.of(new Protection(State.AwaitingWitnesses, view.obstacle().explain(lease,
-                        observed.pods().getFirst().getMetadata().getNamespace(), observed.name()), names));
+                Optional.of(new Protection(State.AwaitingWitnesses, explainWait(observed), names));
             case MISSING, HELD, SILENT, EXPIRED, RELEASED, FREE -> observed.holderPod().map(
                     holder -> names.isEmpty()
                             ? withoutWitnesses(lease, holder)
@@ -43,6 +45,19 @@ public record Protection(State state, String message, List<String> witnesses) {
                 .map(worst -> status.withProtection(worst.state.name(), worst.message,
                         leases.stream().flatMap(lease -> lease.witnesses.stream()).distinct().sorted().toList()))
                 .orElse(status);
+    }
+
+    /** A server has no kubectl. Its command needs a Lease that reliably names the holder's server. */
+    private static String explainWait(ObservedLease observed) {
+        LeaseView view = observed.view();
+        Pod pod = observed.pods().getFirst();
+        String server = view.record().get(LeaseRecord.Field.NODE);
+        if (HostProgram.isIn(pod.getSpec()) && view.obstacle() == Takeover.Obstacle.NO_RESPONSE && !server.isEmpty()
+                && !view.record().isRestored()) {
+            return view.obstacle().explain(view.witnessed(), "If server " + server
+                    + " is certainly off: highlander servers remove " + server + " --confirm-off --force-failover");
+        }
+        return view.obstacle().explain(view.witnessed(), pod.getMetadata().getNamespace(), observed.name());
     }
 
     private static String weakness(WitnessedLease lease) {
