@@ -57,11 +57,11 @@ reasons:
     LastRunFailed: ["a cron job's last run did not succeed", "read `highlander describe NAME`. A successful run clears it; `highlander run NAME` starts one"]
     LimitsIgnored: ["a condition of a host program's pod: its server cannot enforce `memoryLimit` or `cpuLimit`", "run `up` as root with writable cgroups, or remove the limits"]
     MissedSchedule: ["a scheduled time is late or was missed", "`highlander events NAME` says why; [backfill](../controller/workloads.md#backfill) it if it must run"]
-    MostNodesSilent: ["`FailoverBlocked`: more than half of the nodes are silent, so no guarded pod is moved. Also an event", "check the network and the control plane. If those nodes are off, taint them `node.kubernetes.io/out-of-service`"]
+    MostNodesSilent: ["`FailoverBlocked`: more than half of the nodes are silent, so no guarded pod is moved. Also an event", "check the network and the control plane. If those nodes are off, taint them `node.kubernetes.io/out-of-service`; for servers, use `highlander servers remove`"]
     Moving: ["it waits for the pods of what it [replaces](../controller/workloads.md#never-two-at-once), as after a rename"]
     NameClash: ["an object that is not its own has the name it needs, or the config file has an entry of its name", "rename the workload, or remove the other"]
     NamespaceTerminating: ["its namespace is being deleted, so nothing can be created in it", "for an entry of the config file, remove it or create the namespace again"]
-    NodeLost: ["a cron job's run is on a node that does not respond", "bring the node back, or [confirm that it is off](../controller/workloads.md#when-a-node-does-not-answer)"]
+    NodeLost: ["a cron job's run is on a node that does not respond", "bring the node back, or [confirm that it is off](../controller/workloads.md#when-a-node-does-not-answer); for a server, with `highlander servers remove NAME --confirm-off`"]
     NoLeader: ["no controller has led for one lease", "see [nobody leads](../operations.md#nobody-leads)"]
     NoPod: ["a cron run has had no pod for 30 s, or an injected object has no guarded pod", "read `highlander events NAME`"]
     NoReplicas: ["it is scaled to 0"]
@@ -98,7 +98,7 @@ reasons:
     VolumeResizeFailed: ["a claim cannot be expanded", "allow expansion in its StorageClass, or put the old `size` back"]
     VolumeResizing: ["a claim waits to be expanded", "if that lasts, read the claim's events"]
     WaitingForGroup: ["a run waits for another of its [concurrencyGroup](../controller/workloads.md#jobs-that-exclude-each-other)", "if the run that the message names hangs, `highlander stop` it"]
-    WaitingForLease: ["no pod holds the [guard's](../guard/guard.md#limits) lease, or its holder has stopped renewing it", "if that lasts, read `kubectl logs POD -c highlander-guard`"]
+    WaitingForLease: ["no pod holds the [guard's](../guard/guard.md#limits) lease, or its holder has stopped renewing it", "if that lasts, read `highlander logs NAME -c highlander-guard`"]
     WorkloadPaused: ["`Paused` is true for this workload"]
     WriteFailed: ["a write of the controller failed", "the message has the error; run `highlander doctor`"]
 protection:
@@ -110,7 +110,7 @@ protection:
     "Off": ["`outageTolerance` is `0s`"]
     Unprotected: ["the holder has no witness. That is normal for a few seconds after a start", "run a standby or a controller on another node, and open [its port](../guard/witnesses.md#network)"]
     OnWitnesses: ["the holder cannot renew its lease, and runs until the outage tolerance ends", "repair its way to the API server"]
-    AwaitingWitnesses: ["a failover waits for the outage tolerance, because no witness responds", "wait, or [force it](../guard/witnesses.md#forcing-a-failover)"]
+    AwaitingWitnesses: ["a failover waits for the outage tolerance, because no witness responds", "wait, or force it: [on servers](../controller/failover.md#forcing-a-failover) with `highlander servers remove --confirm-off --force-failover`, and [on Kubernetes](../guard/witnesses.md#forcing-a-failover) with the message's command"]
 events:
   title: Events of workloads and controllers
   column: event
