@@ -418,6 +418,14 @@ spec:
                           type: string
                           maxLength: 65536
                         description: The values of its cron job's parameters, as far as there is room.
+                      startedBy:
+                        type: string
+                        maxLength: 65536
+                        description: Who started it with `highlander run` or the console; empty for a scheduled time.
+                      stoppedBy:
+                        type: string
+                        maxLength: 65536
+                        description: Who stopped it.
                   description: A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.
       subresources:
         status: {}

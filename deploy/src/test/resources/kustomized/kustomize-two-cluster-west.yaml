@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 20492eb0d7d6507c0cb652da333c5f9913d1022b6e5e01b22b177cd79536e556
+# 6f86153a963e2c55ec54b1037a13b61a0e4a6c475f7505e3cf25e7e45afff8af
 apiVersion: v1
 kind: Namespace
 metadata:
