@@ -1,36 +1,39 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by scripts/three-servers: the hardened server's disk fills up, and later becomes read-only. The server stays alive.
 
+disk_of() { echo "$work/$1/root/var/lib/highlander-up"; } # SERVER
+
 # Its data directory is an ext4 file system of its own.
-create_disk() {
-  disk=$work/$hardened/root/var/lib/highlander-up
-  mkfs.ext4 -q -m 0 "$work/disk.img" 256m >/dev/null
-  mount_disk
+create_disk() { # SERVER
+  mkfs.ext4 -q -m 0 "$work/$1.disk" 256m >/dev/null
+  mount_disk "$1"
 }
 
-mount_disk() { mount --mkdir -o loop,noexec,errors=remount-ro "$work/disk.img" "$disk"; }
+mount_disk() { mount --mkdir -o loop,noexec,errors=remount-ro "$work/$1.disk" "$(disk_of "$1")"; } # SERVER
 
 # With delayed allocation, ext4 finds more room after a sync.
-fill_disk() {
+fill_folder() { # FOLDER
+  dd if=/dev/zero bs=1M >>"$1/ballast" 2>/dev/null || true
   for _ in 1 2 3; do
-    dd if=/dev/zero bs=1k >>"$disk/ballast" 2>/dev/null || sync --file-system "$disk"
+    dd if=/dev/zero bs=1k >>"$1/ballast" 2>/dev/null || sync --file-system "$1"
   done
 }
 
-free_disk() { rm "$disk/ballast"; }
+fill_disk() { fill_folder "$(disk_of "$1")"; }  # SERVER
+free_disk() { rm "$(disk_of "$1")/ballast"; } # SERVER
 
 # As after an I/O error.
-break_disk() { echo test >"/sys/fs/ext4/$(basename "$(findmnt -no SOURCE "$disk")")/trigger_fs_error"; }
+break_disk() { echo test >"/sys/fs/ext4/$(basename "$(findmnt -no SOURCE "$(disk_of "$1")")")/trigger_fs_error"; } # SERVER
 
-repair_disk() {
-  power_off "$hardened"
-  umount "$disk"
+repair_disk() { # SERVER
+  power_off "$1"
+  umount "$(disk_of "$1")"
   # The other machines' mount namespaces keep the broken file system open.
-  cp "$work/disk.img" "$work/copy.img"
-  mv "$work/copy.img" "$work/disk.img"
-  e2fsck -fy "$work/disk.img" >/dev/null 2>&1 || [ $? = 1 ] || fail "cannot repair the disk"
-  mount_disk
-  boot_server "$hardened"
+  cp "$work/$1.disk" "$work/copy.disk"
+  mv "$work/copy.disk" "$work/$1.disk"
+  e2fsck -fy "$work/$1.disk" >/dev/null 2>&1 || [ $? = 1 ] || fail "cannot repair the disk"
+  mount_disk "$1"
+  boot_server "$1"
 }
 
 holds_worker() { worker_runs && [ "$(holder)" = "$1" ]; } # SERVER
@@ -53,7 +56,7 @@ run_through() { # FAULT
   await "the report runs" has_started_after report "$before"
   [[ $(tail -n 1 "$effects/report.log") == *"$hardened started"* ]] || fail "the report does not run on $hardened"
   say "fault: $1 on $hardened"
-  "$1"
+  "$1" "$hardened"
   rm "$effects/hold"
   wait $run || fail "the run that had started did not succeed"
   shell one 'timeout 120 highlander run report --wait' || fail "the next run did not succeed"
@@ -69,7 +72,7 @@ disk_fault() { # FAULT REPAIR
   shell "$hardened" 'kill "$(pgrep -u www-data -x worker)"'
   await_failover "$hardened"
   await_next_run
-  "$2"
+  "$2" "$hardened"
   await "$hardened is back" is_whole "$hardened"
   await "$hardened takes programs again" all_can_start
 }

@@ -56,7 +56,7 @@ set_up_with_database() {
   await_redundancy
   for server in "${servers[@]}"; do
     write_without_pause "$server" &
-    writers+=($!)
+    background+=($!)
   done
 }
 
@@ -237,4 +237,59 @@ replace_servers() {
   follow_database two 'Replace a server' 2
   follow three 'Add the other servers'
   lose_server one power
+}
+
+# The write needs new pages, whatever room the tables had left.
+cannot_write() { ! shell three "head -c 500000 /dev/urandom | base64 | kubectl create configmap large-$RANDOM --request-timeout=10s --from-file=data=/dev/stdin"; }
+
+fill_disk_of_primary() {
+  local server before
+  await_redundancy
+  server=$(primary)
+  before=$(<"$effects/worker.log")
+  say "fault: the database's disk on $server is full"
+  fill_folder "$work/$server/root/var/lib/postgresql"
+  await "writes fail" cannot_write
+  sleep 20 # longer than the monitor's timeout
+  as_postgres three 'pg_autoctl show state'
+  [ "$(primary)" != "$server" ] || follow_database three 'When the database disk is full'
+  await_next_run
+  rm "$work/$server/root/var/lib/postgresql/ballast"
+  await_redundancy
+  [ "$(standby)" = "$server" ] || fail "$server has not returned as the standby"
+  [ "$(<"$effects/worker.log")" = "$before" ] || fail "the full disk has stopped the worker"
+  check_writes
+}
+
+sql() { shell "$1" "runuser -u postgres -- psql -Atq -v ON_ERROR_STOP=1 <<<\"$2\""; } # SERVER STATEMENTS
+
+# With limits of 32 MB, and 320 MB of WAL.
+keep_standby_away() {
+  local server away kept setting
+  server=$(primary) away=$(standby)
+  [ "$(sql "$server" 'show max_slot_wal_keep_size')" = 8GB ] || fail "the guide's limit on the WAL is not in force on $server"
+  for setting in max_slot_wal_keep_size wal_keep_size max_wal_size min_wal_size; do sql "$server" "alter system set $setting = '32MB'"; done
+  sql "$server" 'select pg_reload_conf()' >/dev/null
+  say "fault: the standby on $away stays away"
+  shell "$away" 'systemctl stop pgautofailover'
+  await "$server goes on alone" prints three "su - postgres -c 'pg_autoctl show state'" 'wait_primary \| +wait_primary'
+  sql "$server" "select pg_logical_emit_message(false, 'test', 'filler'), pg_switch_wal() from generate_series(1, 20); checkpoint; checkpoint" >/dev/null
+  kept=$(sql "$server" 'select sum(size)::bigint / 1048576 from pg_ls_waldir()')
+  [ "$kept" -le 128 ] || fail "$server keeps $kept MB of WAL"
+  say "ok: $server keeps $kept MB of WAL"
+  sql "$server" 'alter system reset all; select pg_reload_conf()' >/dev/null
+
+  shell "$away" 'systemctl start pgautofailover'
+  sleep 30
+  as_postgres three 'pg_autoctl show state'
+  [ -z "$(standby)" ] || fail "$away counts as a standby without its WAL"
+  follow_database "$away" 'Rebuild the standby'
+  shell "$away" "$(guide=$database_guide block 'Start the standby' 1 | sed "s/--name two --hostname 10.0.0.2/--name $away --hostname ${addresses[$away]}/")"
+  await_redundancy
+  check_writes
+}
+
+exhaust_space() {
+  fill_disk_of_primary
+  keep_standby_away
 }

@@ -1,0 +1,128 @@
+package dev.highlander.bench.internal.faults;
+
+import dev.highlander.bench.internal.faults.Evidence.Action;
+import dev.highlander.bench.internal.faults.Evidence.Program;
+import dev.highlander.bench.internal.faults.Findings.Rule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A program never has two copies, and none is stopped without a cause that the manual names. */
+final class CopyRules {
+    /** A lease lasts 15 seconds, so a fault can stop a program that much later. The rest allows for a busy machine. */
+    private static final double AFTER_FAULT = 20;
+    /** Until a server that has returned is a witness again, a second fault overlaps the first. */
+    private static final double RECOVERY = 40;
+    /** An order waits while there is no leader or no database. */
+    private static final double AFTER_ORDER = 150;
+    /** A copy records its life once a second, so it may have lived this much longer than it says. */
+    private static final double SILENCE = 3;
+    private static final Set<String> PROGRAM_FAULTS = Set.of("kill_program", "freeze_program");
+
+    private final Evidence evidence;
+    private final Program program;
+    private final Findings findings;
+    /** Each order explains only one stop of a worker. */
+    private final List<Action> unusedOrders;
+
+    CopyRules(Evidence evidence, Program program, Findings findings) {
+        this.evidence = evidence;
+        this.program = program;
+        this.findings = findings;
+        this.unusedOrders = new ArrayList<>(evidence.commands);
+    }
+
+    void check() {
+        Copy longest = null;
+        for (Copy copy : evidence.copiesOf(program)) {
+            findings.count(program.isWorker() ? "starts of workers" : "attempts of runs");
+            if (copy.overlapped() || (longest != null && copy.started() < longest.lastSeen())) {
+                findings.violate(Rule.SECOND_COPY, copy + " started beside " + longest);
+            }
+            if (longest == null || copy.lastSeen() > longest.lastSeen()) {
+                longest = copy;
+            }
+            if (!copy.hasExited() && !evidence.isAlive(copy)) {
+                checkStop(copy);
+            }
+        }
+    }
+
+    private void checkStop(Copy copy) {
+        String cause = causeOfStop(copy);
+        if (cause == null) {
+            findings.violate(Rule.STOP_WITHOUT_CAUSE,
+                    copy + (copy.end() == Copy.End.TERMINATED ? " was terminated" : " was killed"));
+        } else {
+            findings.count("stop after: " + cause);
+        }
+    }
+
+    private @Nullable String causeOfStop(Copy copy) {
+        double earliest = copy.lastSeen();
+        double latest = latestEnd(copy);
+        for (Action fault : evidence.faults) {
+            boolean kills = (fault.kind().equals("power") && fault.target().equals(copy.server()))
+                    || (fault.kind().equals("kill_program") && fault.target().equals(program.name()));
+            if (kills && fault.touches(earliest, latest)) {
+                return fault.kind();
+            }
+        }
+        if (program.failsOver() && wasCutOff(copy, earliest - AFTER_FAULT, latest)) {
+            return "cut";
+        }
+        String order = program.isWorker() ? useOrder(copy, earliest - AFTER_ORDER, latest) : null;
+        if (order != null) {
+            return order;
+        }
+        return program.failsOver() && faultsOverlapped(earliest - AFTER_FAULT, latest) ? "overlapping faults" : null;
+    }
+
+    /** A frozen copy records nothing, so it may have been stopped at any time until its thaw. */
+    private double latestEnd(Copy copy) {
+        double latest = copy.lastSeen() + SILENCE;
+        for (Action fault : evidence.faults) {
+            if (fault.kind().equals("freeze_program") && fault.target().equals(program.name())
+                    && fault.touches(copy.lastSeen(), latest)) {
+                latest = Math.max(latest, fault.end());
+            }
+        }
+        return latest;
+    }
+
+    private boolean wasCutOff(Copy copy, double from, double to) {
+        return evidence.faults.stream().anyMatch(
+                fault -> fault.kind().equals("cut") && fault.target().equals(copy.server()) && fault.touches(from, to));
+    }
+
+    private @Nullable String useOrder(Copy copy, double from, double to) {
+        for (Action order : unusedOrders) {
+            boolean stops = switch (order.kind()) {
+                case "deploy" -> true;
+                case "restart", "suspend" -> order.target().equals(program.name());
+                case "drain" -> program.failsOver() && order.target().equals(copy.server());
+                default -> false;
+            };
+            if (stops && order.touches(from, to)) {
+                unusedOrders.remove(order);
+                return order.kind();
+            }
+        }
+        return null;
+    }
+
+    /** Three servers survive one fault at a time. A fault of a single program does not count. */
+    private boolean faultsOverlapped(double from, double to) {
+        List<Action> faults = evidence.faults.stream().filter(fault -> !PROGRAM_FAULTS.contains(fault.kind())).toList();
+        for (Action fault : faults) {
+            for (Action other : faults) {
+                if (!fault.equals(other) && fault.touches(from, to)
+                        && other.touches(Math.max(fault.begin(), from) - RECOVERY, Math.min(fault.end(), to))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}
