@@ -208,7 +208,7 @@ groups:
             No pod has held its lease for two minutes. `highlander describe {{ $labels.namespace }}/{{ $labels.name }}` says why, and whether it is paused.
       - alert: HighlanderFailoverBlockedByStorage
         expr: >-
-          max without (instance, pod, node) (k8_highlander_guard_failover_blocked{reason=~"UnfencedVolume|DetachPending|VolumeInUse"} == 1
+          max without (instance, pod, node) (k8_highlander_guard_failover_blocked{reason=~"UnfencedVolume|DetachPending|VolumeInUse|HoldFailed|AttachFailed"} == 1
           and on (job, instance) k8_highlander_is_leader == 1)
           or on (job, tenant, type, namespace, name) highlander:held_alerts{alertname="HighlanderFailoverBlockedByStorage"}
         for: 1m

@@ -56,7 +56,7 @@ record FakeScheduler(KubernetesClient client) {
                 .anyMatch(rule -> matches(rule.getLabelSelector(), other.getMetadata().getLabels()));
     }
 
-    private static boolean matches(LabelSelector selector, Map<String, String> labels) {
+    static boolean matches(LabelSelector selector, Map<String, String> labels) {
         return labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
                 && selector.getMatchExpressions().stream().allMatch(rule -> switch (rule.getOperator()) {
                     case "Exists" -> labels.containsKey(rule.getKey());

@@ -3,6 +3,7 @@ package dev.highlander.release;
 import dev.highlander.workloads.internal.guard.storage.StorageDriver;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import java.util.List;
+import java.util.Map;
 
 /** The table of the catalogue of storage drivers. */
 final class DriverReference {
@@ -10,7 +11,7 @@ final class DriverReference {
 
     static Markdown page() {
         return new Markdown().table(List.of("storage", "driver", "class", "detach and attach", "always unfenced with",
-                "note", "evidence and source"), StorageDriver.CATALOGUE.stream().map(DriverReference::row).toList());
+                "second node", "note", "evidence and source"), StorageDriver.CATALOGUE.stream().map(DriverReference::row).toList());
     }
 
     private static List<String> row(StorageDriver driver) {
@@ -19,8 +20,18 @@ final class DriverReference {
                 driver.most().isZero()
                         ? "no figure"
                         : driver.least().toSeconds() + " to " + driver.most().toSeconds() + " s",
-                Markdown.codes(driver.unfencedIf().entrySet().stream()
-                        .map(rule -> rule.getKey() + "=" + rule.getValue()).toList()),
-                driver.note(), driver.evidence() + ": " + Markdown.code(driver.source()));
+                rules(driver.unfencedIf()),
+                secondNode(driver), driver.note(), driver.evidence() + ": " + Markdown.code(driver.source()));
+    }
+
+    private static String secondNode(StorageDriver driver) {
+        if (!driver.refusesSecond()) {
+            return "may be attached";
+        }
+        return driver.attachesTwiceIf().isEmpty() ? "refused" : "refused, except with " + rules(driver.attachesTwiceIf());
+    }
+
+    private static String rules(Map<String, String> byAttribute) {
+        return Markdown.codes(byAttribute.entrySet().stream().map(rule -> rule.getKey() + "=" + rule.getValue()).toList());
     }
 }

@@ -5,10 +5,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * An ext4 image that nodes attach as its {@link Mode} allows. What is mounted is always read from the kernel, so a node that boots has lost its mounts.
@@ -27,10 +28,11 @@ public final class Disk {
     private final Path image;
     private final Map<String, Node> nodes;
     private final InstantSource clock;
-    /** Guarded by {@code this}, as are the next two. */
+    /** Guarded by {@code this}, as are the next three. */
     private final List<Event> events = new ArrayList<>();
     private final List<String> hazards = new ArrayList<>();
-    private @Nullable String attachedTo;
+    private final Set<String> attachedTo = new LinkedHashSet<>();
+    private boolean busy;
 
     /** What the driver does with a disk. */
     public enum Operation {
@@ -78,8 +80,14 @@ public final class Disk {
         return List.copyOf(hazards);
     }
 
+    /** The node that has had it for longest. */
     public synchronized Optional<String> attachedTo() {
-        return Optional.ofNullable(attachedTo);
+        return attachedTo.stream().findFirst();
+    }
+
+    /** While it is set, every detach fails. */
+    public synchronized void setBusy(boolean failing) {
+        busy = failing;
     }
 
     /** Its mounts on a node, stale ones included: the staged one, then those of pods. */
@@ -92,25 +100,24 @@ public final class Disk {
                 .succeeded().lines().map(String::strip).toList();
     }
 
-    /** Returns false while it is attached to another node. */
+    /** Returns false if the driver refuses, because it is attached to another node. */
     synchronized boolean attach(String node) {
         if (!mode.tracksAttachment()) {
             return true;
         }
-        if (attachedTo == null) {
-            attachedTo = node;
+        if ((attachedTo.isEmpty() || mode == Mode.PERMISSIVE) && attachedTo.add(node)) {
             record(Operation.ATTACH, node);
         }
-        return node.equals(attachedTo);
+        return attachedTo.contains(node);
     }
 
     /** Returns false while the detach hangs. */
     synchronized boolean detach(String node) {
-        if (!node.equals(attachedTo)) {
+        if (!attachedTo.contains(node)) {
             return true;
         }
         List<String> mounts = mountsOn(node);
-        if (!mounts.isEmpty() && mode == Mode.HANGING) {
+        if (busy || (!mounts.isEmpty() && mode == Mode.HANGING)) {
             return false;
         }
         if (!mounts.isEmpty() && mode != Mode.NO_FENCE) {
@@ -122,7 +129,7 @@ public final class Disk {
             node(node).unplug(staged);
             record(Operation.FENCE, node);
         }
-        attachedTo = null;
+        attachedTo.remove(node);
         record(Operation.DETACH, node);
         return true;
     }
@@ -132,7 +139,7 @@ public final class Disk {
         if (mountsOn(node).contains(path)) {
             return;
         }
-        if (mode.tracksAttachment() && !node.equals(attachedTo)) {
+        if (mode.tracksAttachment() && !attachedTo.contains(node)) {
             throw new IllegalStateException("disk " + name + " is not attached to " + node);
         }
         for (String other : nodes.keySet()) {

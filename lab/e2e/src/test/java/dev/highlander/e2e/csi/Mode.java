@@ -10,6 +10,8 @@ public enum Mode {
     FENCING_UNLISTED("disk.e2e.highlander.dev"),
     /** A detach fails with a {@code detachError} as long as the node has the disk mounted. */
     HANGING("dobs.csi.digitalocean.com"),
+    /** Like an array that maps a LUN to each host that asks, it refuses no attach. Its detach fences, but fails while the disk {@link Disk#setBusy is busy}. */
+    PERMISSIVE("lun.e2e.highlander.dev"),
     /** There is no VolumeAttachment, and any node can mount, as with NFS. */
     NO_ATTACH("share.e2e.highlander.dev"),
     /** Like external-attacher's trivial handler, it sets no finalizer and detaches nothing. Its catalogued name must not make it trusted. */

@@ -8,10 +8,12 @@ import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.guard.failover.ClusterCache;
+import dev.highlander.workloads.internal.guard.failover.DetachWait;
 import dev.highlander.workloads.internal.guard.failover.FailoverController;
 import dev.highlander.workloads.internal.guard.failover.GuardEvents;
 import dev.highlander.workloads.internal.guard.failover.GuardExecutor;
 import dev.highlander.workloads.internal.guard.failover.GuardObserver;
+import dev.highlander.workloads.internal.guard.failover.Holds;
 import dev.highlander.workloads.internal.guard.failover.MarkerCleaner;
 import dev.highlander.workloads.internal.guard.failover.OutageRecorder;
 import dev.highlander.workloads.internal.guard.failover.StorageReader;
@@ -64,14 +66,17 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 servers::steer);
         StorageReader storage = new StorageReader(context.client, VolumeClassifier.of(context.settings.guard()));
         ClusterCache cache = new ClusterCache(storage, context.time);
+        Holds holds = new Holds(leader.reader(), leader.api(), new DetachWait(cache, context.heartbeats),
+                key -> !context.injected.synced() || context.injected.target(key).injected().orElseThrow().guarded(),
+                () -> context.controllerPods.get(), context.clock);
         FailoverController failovers = new FailoverController(key -> target(context, key),
                 new GuardObserver(cache, context.watchedLeases, UdpNetwork::new,
                         context.heartbeats, leader.memory(), context.clock, context.time),
                 context.guards,
                 new GuardExecutor(leader.api(), leader.events(), placement,
-                        new OutageRecorder(leader.api()::patchPod, leader.memory()), cache),
+                        new OutageRecorder(leader.api()::patchPod, leader.memory()), cache, holds),
                 new GuardEvents(leader.events(), context.listener, leader.memory()), requeue,
-                new MarkerCleaner(leader.reader(), leader.api(), context.clock), authority, context.settings.workers(),
+                new MarkerCleaner(leader.reader(), leader.api(), holds, context.clock), authority, context.settings.workers(),
                 context.time);
         Consumer<WorkloadKey> forget = key -> {
             failovers.forget(key);

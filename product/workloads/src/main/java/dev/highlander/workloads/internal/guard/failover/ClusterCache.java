@@ -89,9 +89,15 @@ public final class ClusterCache {
                 Volumes.areMountedBy(pod));
     }
 
-    Optional<VolumeAttachment> attachment(CsiVolume volume, String node) {
+    /** The volumes of a pod that has no node yet. */
+    PodStorage storage(Pod unscheduled) {
+        return get(RECENT, () -> storage.read(unscheduled, null), "storage", unscheduled.getMetadata().getUid());
+    }
+
+    /** Fails with code 403 if the controller may not read it. */
+    Optional<VolumeAttachment> attachment(CsiVolume volume, String node, Duration maxAge) {
         String path = VolumeAttachment.path(volume, node);
-        return get(FRESH, () -> reads.jsonIfAllowed(path).map(VolumeAttachment::of), path, writes.get());
+        return get(maxAge, () -> reads.json(path).map(VolumeAttachment::of), path, writes.get());
     }
 
     /** The nodes to which a volume may be attached, which a released Lease does not tell. None if the controller may not list attachments. */

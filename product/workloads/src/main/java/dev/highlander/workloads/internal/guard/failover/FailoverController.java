@@ -14,6 +14,7 @@ import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -194,8 +195,11 @@ public final class FailoverController implements AutoCloseable {
     private GuardPlan plan(Followed state, GuardSnapshot snapshot) {
         GuardPlan plan = GuardPlanner.plan(snapshot);
         Optional<GuardReport.Failover> before = state.report.failover();
+        // Only the attempt shows that a hold cannot be placed.
+        Optional<Fault> blocked = state.rejection.filter(fault -> fault.reason().equals(Reason.HoldFailed.name()))
+                .or(plan::blocked);
         state.report = cache.update(snapshot,
-                previous -> GuardReports.of(snapshot, plan.blocked(), previous).with(state.rejection));
+                previous -> GuardReports.of(snapshot, blocked, previous).with(state.rejection));
         if (!state.report.failover().equals(before)) {
             GuardReport.Failover now = state.report.failover()
                     .orElse(new GuardReport.Failover(FailoverPhase.Held, "no failover is in progress"));

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.failover;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
 import java.util.Optional;
 
 /** One write for a guarded workload. If it fails, the next reconciliation plans it again. */
@@ -25,10 +26,13 @@ public sealed interface GuardAction {
     record ReplacePod(Pod pod) implements GuardAction {}
 
     /**
-     * Removes a volume from a node's {@code volumesInUse}, or else deletes its VolumeAttachment. Either way Kubernetes attaches it elsewhere only after the
-     * driver has cut the node off.
+     * Removes a volume from a node's {@code volumesInUse}, or else deletes its VolumeAttachment. Either way Kubernetes asks the driver to detach it. If
+     * that fails, it attaches the volume to the node of a scheduled pod all the same.
      */
     record MoveVolume(Volumes.Attachment attachment) implements GuardAction {}
+
+    /** Places a hold, and then applies the actions. They are left out if the hold is required, and cannot be placed. */
+    record UnderHold(Hold hold, List<GuardAction> actions) implements GuardAction {}
 
     /** Creates one of the {@link NodeMarkers}, unless it exists. */
     record MarkStaleMount(Pod marker) implements GuardAction {}

@@ -35,7 +35,7 @@ public final class GuardEvents {
     /** The attachments to lost nodes that a pod has waited for, by their names. */
     private final Map<WorkloadKey, Map<String, Awaited>> awaited;
 
-    private record Awaited(String podUid, String volume, String node) {}
+    private record Awaited(String lease, String volume, String node) {}
 
     /** What has been reported of one Lease. The epoch is 0 if it has been seen without a holder only, and -1 if not at all. */
     private record Reported(long epoch, Optional<Protection.State> protection) {
@@ -95,23 +95,31 @@ public final class GuardEvents {
         }
     }
 
-    /** A detach from a lost node has succeeded when the pod that waited for it has mounted its volumes. */
+    /** A detach from a lost node has succeeded when a pod of the same Lease has mounted its volumes elsewhere. The pod that waited may have been replaced. */
     private void reportDetaches(GuardSnapshot snapshot, EventSubject subject) {
         Map<String, Awaited> pending = new HashMap<>();
-        for (Pod pod : snapshot.target().pods()) {
-            String uid = pod.getMetadata().getUid();
-            awaited.getOrDefault(subject.key(), Map.of()).forEach((name, earlier) -> {
-                if (earlier.podUid.equals(uid) && Volumes.areMountedBy(pod)) {
-                    events.warning(subject, Reason.VolumeDetached, earlier.volume + " was detached from the lost node "
-                            + earlier.node + ", and is mounted on node " + pod.getSpec().getNodeName());
-                } else if (earlier.podUid.equals(uid)) {
-                    pending.put(name, earlier);
-                }
-            });
-            for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(pod)) {
-                if (attachment.nodeLost()) {
-                    String node = attachment.node().name();
-                    pending.put(attachment.entry().attachmentName(node), new Awaited(uid, attachment.subject(), node));
+        awaited.getOrDefault(subject.key(), Map.of()).forEach((name, earlier) -> {
+            Pod mounted = snapshot.target().podsByLease().getOrDefault(earlier.lease, List.of()).stream()
+                    .filter(Volumes::areMountedBy).findFirst().orElse(null);
+            if (mounted == null) {
+                pending.put(name, earlier);
+            } else if (!earlier.node.equals(mounted.getSpec().getNodeName())) {
+                events.warning(subject, Reason.VolumeDetached, earlier.volume + " was detached from the lost node "
+                        + earlier.node + ", and is mounted on node " + mounted.getSpec().getNodeName());
+            }
+        });
+        for (ObservedLease lease : snapshot.leases()) {
+            // A pod that has mounted already is the lost one, or has not waited.
+            if (lease.pods().stream().anyMatch(Volumes::areMountedBy)) {
+                continue;
+            }
+            for (Pod pod : lease.pods()) {
+                for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(pod)) {
+                    if (attachment.nodeLost()) {
+                        String node = attachment.node().name();
+                        pending.put(attachment.entry().attachmentName(node),
+                                new Awaited(lease.name(), attachment.subject(), node));
+                    }
                 }
             }
         }

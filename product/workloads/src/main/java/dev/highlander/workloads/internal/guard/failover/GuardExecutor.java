@@ -25,15 +25,19 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the actions of a {@link GuardPlan}, each through the {@link ApiWriter}. */
 public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement placement, OutageRecorder outages,
-        ClusterCache cache) {
+        ClusterCache cache, Holds holds) {
     private static final Logger log = LoggerFactory.getLogger(GuardExecutor.class);
 
     /** Applies the actions in order. One that is rejected for good does not hold up the others; the first such rejection is returned. */
     Optional<Fault> apply(GuardPlan plan, FailoverController.Handoff handoff) {
+        return apply(plan.actions(), handoff);
+    }
+
+    private Optional<Fault> apply(List<GuardAction> actions, FailoverController.Handoff handoff) {
         List<Fault> faults = new ArrayList<>();
-        for (GuardAction action : plan.actions()) {
+        for (GuardAction action : actions) {
             try {
-                apply(action, handoff.subject(), handoff.prepared());
+                apply(action, handoff).ifPresent(faults::add);
             } catch (KubernetesClientException e) {
                 if (!ApiErrors.isPermanent(e)) {
                     throw e;
@@ -49,7 +53,9 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         return faults.stream().findFirst();
     }
 
-    private void apply(GuardAction action, EventSubject subject, Predicate<Pod> prepared) {
+    private Optional<Fault> apply(GuardAction action, FailoverController.Handoff handoff) {
+        EventSubject subject = handoff.subject();
+        Predicate<Pod> prepared = handoff.prepared();
         WorkloadKey key = subject.key();
         switch (action) {
             case GuardAction.WriteLease write -> {
@@ -87,7 +93,22 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
             case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
+            case GuardAction.UnderHold held -> {
+                return applyUnderHold(held, handoff);
+            }
         }
+        return Optional.empty();
+    }
+
+    private Optional<Fault> applyUnderHold(GuardAction.UnderHold held, FailoverController.Handoff handoff) {
+        for (GuardAction action : held.actions()) {
+            // A policy against forced deletion would keep the marker too, even after the node's return.
+            if (action instanceof GuardAction.RemovePod removal) {
+                api.dryRunForceDelete(removal.pod());
+            }
+        }
+        Optional<Fault> failure = holds.place(held.hold());
+        return failure.isPresent() ? failure : apply(held.actions(), handoff);
     }
 
     private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {

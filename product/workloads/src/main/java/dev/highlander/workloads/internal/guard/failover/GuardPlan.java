@@ -34,6 +34,11 @@ public record GuardPlan(List<GuardAction> actions, Optional<Fault> blocked, Opti
         return new GuardPlan(List.of(), Optional.empty(), Optional.of(delay));
     }
 
+    /** The same plan, whose actions wait for a hold. */
+    GuardPlan under(Hold hold) {
+        return new GuardPlan(List.of(new GuardAction.UnderHold(hold, actions)), blocked, requeueAfter);
+    }
+
     /** The actions of both, the first reason, and the shorter delay. */
     GuardPlan and(GuardPlan other) {
         return new GuardPlan(Stream.concat(actions.stream(), other.actions.stream()).toList(),

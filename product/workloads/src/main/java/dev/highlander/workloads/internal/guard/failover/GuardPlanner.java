@@ -17,10 +17,10 @@ import java.util.Optional;
 
 /**
  * Decides what the leader does for a guarded workload. Every pod waits at its gate, so only freeing a Lease, removing a pod that has a volume,
- * and detaching a volume bear on safety.
+ * detaching a volume and scheduling the pod that awaits it bear on safety.
  *
  * <p>{@link #step} is the course of a failover. Beside it, a missing Lease gets a placeholder that has to be waited out, a pause is written on the Leases for
- * the agents to see, and new pods are let through their scheduling gate.
+ * the agents to see, and new pods are let through their scheduling gate, unless a lost node still has their disk.
  */
 public final class GuardPlanner {
     private GuardPlanner() {}
@@ -38,7 +38,7 @@ public final class GuardPlanner {
             } else {
                 plan = plan.and(step(snapshot, lease));
             }
-            plan = plan.and(GuardPlan.after(lease.pollAfter()));
+            plan = plan.and(VolumeMoves.awaitDetach(snapshot, lease)).and(GuardPlan.after(lease.pollAfter()));
         }
         return (snapshot.isPaused() ? holdBack(plan) : plan).and(gates(snapshot));
     }
@@ -66,7 +66,7 @@ public final class GuardPlanner {
             };
             // The pod's owner creates the next one, which avoids the lost node.
             case PodRemoved -> removeLostPods;
-            // The new pod has a node, and its disks are taken from the old one.
+            // The new pod's disks are taken from the old node. It is scheduled only when they have been detached.
             case VolumeMoving -> removeLostPods.and(VolumeMoves.plan(snapshot, lease));
             // The new pod's agent takes the free lease by itself, and starts the program.
             case Starting -> removeLostPods;
@@ -91,8 +91,9 @@ public final class GuardPlanner {
 
     private static GuardPlan gates(GuardSnapshot snapshot) {
         List<Pod> pods = snapshot.target().pods();
-        return GuardPlan.of(pods.stream().filter(pod -> SchedulingGate.isWaiting(pod)
-                && !UnguardedWriters.delay(pod, pods, PodPlanner.SLOW_NODE, snapshot.now()))
+        return GuardPlan.of(pods.stream()
+                .filter(pod -> SchedulingGate.isWaiting(pod) && !snapshot.volumes().holdBack(pod)
+                        && !UnguardedWriters.delay(pod, pods, PodPlanner.SLOW_NODE, snapshot.now()))
                 .map(GuardAction.OpenGate::new).toList());
     }
 

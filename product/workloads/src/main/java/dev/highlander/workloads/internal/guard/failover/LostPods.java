@@ -73,8 +73,15 @@ final class LostPods {
         }
         RemovalCause ofNode = shutDown ? RemovalCause.NODE_SHUTDOWN : RemovalCause.SILENT_NODE;
         RemovalCause cause = expired ? causeOfExpiry(snapshot, lease, pod) : ofNode;
-        return reasonToWait(snapshot, lease, pod, expired || shutDown).orElseGet(() -> GuardPlan
-                .of(new GuardAction.RemovePod(pod, cause, NodeMarkers.lostNode(snapshot.target(), pod))));
+        return reasonToWait(snapshot, lease, pod, expired || shutDown).orElseGet(() -> removal(snapshot, pod, cause));
+    }
+
+    /** The pod's owner creates the next one at once, so a hold has to come first. */
+    private static GuardPlan removal(GuardSnapshot snapshot, Pod pod, RemovalCause cause) {
+        GuardPlan removal = GuardPlan
+                .of(new GuardAction.RemovePod(pod, cause, NodeMarkers.lostNode(snapshot.target(), pod)));
+        return Hold.of(snapshot.target(), pod, snapshot.volumes().of(pod), pod.getSpec().getNodeName())
+                .map(removal::under).orElse(removal);
     }
 
     /** A kubelet fails its pods when it shuts down. An embedded node keeps them for its next start, and stops the agent last. */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes the {@link NodeMarkers} and {@link Placeholders} that have served their purpose. A marker outlives the failover, and may outlive its workload. */
-public record MarkerCleaner(ApiReader reader, ApiWriter writer, InstantSource clock) {
+/** Removes the {@link NodeMarkers}, {@link Holds} and {@link Placeholders} that have served their purpose. A marker outlives the failover, and may outlive its workload. */
+public record MarkerCleaner(ApiReader reader, ApiWriter writer, Holds holds, InstantSource clock) {
     private static final Logger log = LoggerFactory.getLogger(MarkerCleaner.class);
     private static final Duration POLL = Duration.ofSeconds(2);
 
@@ -23,6 +23,9 @@ public record MarkerCleaner(ApiReader reader, ApiWriter writer, InstantSource cl
         Pod pod = reader.get(Pod.class, name.namespace(), name.name()).orElse(null);
         if (pod == null) {
             return Outcome.done();
+        }
+        if (Hold.isMarker(pod)) {
+            return holds.reconcile(pod);
         }
         Optional<String> silentNode = Placeholders.silentNode(pod);
         if (silentNode.isPresent()) {

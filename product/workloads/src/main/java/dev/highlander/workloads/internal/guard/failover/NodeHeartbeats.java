@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,8 +32,23 @@ public final class NodeHeartbeats implements AutoCloseable {
     /** Guarded by this. */
     private boolean startable = true;
 
-    /** A heartbeat, and when the leader first saw it. */
-    private record Seen(Heartbeat heartbeat, long at) {
+    /**
+     * A heartbeat, and when the leader first saw it.
+     *
+     * @param aliveSince the first of the heartbeats that have followed each other in time, by the node's clock
+     */
+    private record Seen(Heartbeat heartbeat, long at, Instant aliveSince) {
+        Seen(Heartbeat heartbeat, long at) {
+            this(heartbeat, at, heartbeat.renewed());
+        }
+
+        /** A gap counts by either clock: the leader may have seen this heartbeat late, and the next may have been delivered late. */
+        Seen followedBy(Seen next) {
+            boolean missed = isOverdueAt(next.at, Heartbeat::timeout) || Duration
+                    .between(heartbeat.renewed(), next.heartbeat.renewed()).abs().compareTo(heartbeat.timeout()) > 0;
+            return missed ? next : new Seen(next.heartbeat, next.at, aliveSince);
+        }
+
         boolean isOverdueAt(long now, Function<Heartbeat, Duration> timeout) {
             return now - at > timeout.apply(heartbeat).toNanos();
         }
@@ -74,6 +90,18 @@ public final class NodeHeartbeats implements AutoCloseable {
                         .orElse(true);
     }
 
+    /** For how long a kubelet has been seen to send every heartbeat in time. It is zero if the last one is overdue, or cannot be read. */
+    Duration aliveFor(String node) {
+        Heartbeat current = reads.heartbeat(node).orElse(null);
+        if (current == null) {
+            return Duration.ZERO;
+        }
+        Seen seen = observe(node, current);
+        return seen.isOverdueAt(time.nanos(), Heartbeat::timeout)
+                ? Duration.ZERO
+                : Duration.between(seen.aliveSince, seen.heartbeat.renewed());
+    }
+
     @Override
     public synchronized void close() {
         startable = false;
@@ -82,7 +110,7 @@ public final class NodeHeartbeats implements AutoCloseable {
 
     private Seen observe(String node, Heartbeat heartbeat) {
         return requireNonNull(byNode.merge(node, new Seen(heartbeat, time.nanos()),
-                (before, now) -> before.heartbeat.equals(heartbeat) ? before : now));
+                (before, now) -> before.heartbeat.equals(heartbeat) ? before : before.followedBy(now)));
     }
 
     private final class Handler implements ResourceEventHandler<Lease> {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.failover;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.guard.failover.lease.Timings;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
@@ -20,13 +21,13 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -50,8 +51,6 @@ public final class NodeMarkers {
     /** The label of the marker of a stale mount; its value is the tenant. */
     public static final String STALE_MOUNT = "highlander.plexobject.io/stale-mount";
     private static final String VOLUME = "highlander.plexobject.io/volume";
-    /** A kubelet reports its mounts every 10 s. Before its first report, a missing entry is only the leader's own edit. */
-    private static final Duration REPORTED_AFTER = Duration.ofSeconds(15);
 
     private NodeMarkers() {}
 
@@ -94,16 +93,20 @@ public final class NodeMarkers {
     /** Whether the kubelet has been back long enough to report its mounts, and the volume is not among them. */
     public static boolean isSpent(Pod marker, Optional<Heartbeat> heartbeat, NodeView node, Instant now) {
         Instant heard = heartbeat.map(Heartbeat::renewed).orElse(now);
-        return node.isReady() && seenAt(marker).filter(seen -> !heard.isBefore(seen.plus(REPORTED_AFTER))).isPresent()
+        return node.isReady()
+                && seenAt(marker).filter(seen -> !heard.isBefore(seen.plus(Timings.MOUNTS_REPORTED))).isPresent()
                 && CsiVolume.parse(new MarkedObject(marker).annotation(VOLUME)).filter(node.volumesInUse()::contains)
                         .isEmpty();
     }
 
     /** The labels of the pods that a marker keeps away. */
     public static Map<String, String> selectorOf(Pod marker) {
+        return termOf(marker).getLabelSelector().getMatchLabels();
+    }
+
+    static PodAffinityTerm termOf(Pod marker) {
         return marker.getSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution()
-                .getFirst()
-                .getLabelSelector().getMatchLabels();
+                .getFirst();
     }
 
     /**
@@ -111,8 +114,11 @@ public final class NodeMarkers {
      * minutes (kubernetes#134393). A Job would count the replacement as a failure.
      */
     public static boolean wasKeptWaiting(Pod pod) {
-        return GuardedPod.isGuarded(pod.getSpec()) && NodeFit.isUnschedulable(pod)
-                && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
+        return GuardedPod.isGuarded(pod.getSpec()) && NodeFit.isUnschedulable(pod) && !belongsToJob(pod);
+    }
+
+    static boolean belongsToJob(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> "Job".equals(owner.getKind()));
     }
 
     /** For a pod in the namespace of a guarded one, which must not keep an autoscaler from removing its node. */
@@ -123,7 +129,7 @@ public final class NodeMarkers {
     }
 
     /** Neither a taint nor a preemption may remove a marker. */
-    private static PodSpecBuilder spec(GuardTarget target, Pod guarded, String script) {
+    static PodSpecBuilder spec(GuardTarget target, Pod guarded, String script) {
         // For any pod without that selector, a server with only host programs would take the ports 443 and 53.
         Map<String, String> nodes = HostProgram.isIn(guarded.getSpec())
                 ? Map.of(HostProgram.NODE_LABEL, "true")

@@ -13,12 +13,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides when volumes are taken from a lost node. The program there has stopped, but the node's kernel may still write. So all of these must hold:
  *
  * <ol>
- * <li>The lease has expired or was released, and a pod on another node waits for the volumes.
+ * <li>The lease has expired or was released, and a new pod waits for the volumes. Unless it has a node already, it is held back by its gate or by a
+ * {@link Hold}, for as long as {@link DetachWait} says.
  * <li>The node is not ready, or its kubelet has missed a heartbeat. A kubelet that is alive unmounts by itself.
  * <li>No volume of the pod is unfenced, and each one on that node is movable. Taking only some would not start the pod, and would cost their cached writes.
  * <li>No pod on that node uses one of them. A pod with an unguarded writer is never removed, so it still counts.
@@ -31,20 +34,59 @@ final class VolumeMoves {
 
     /** The lease is free meanwhile, so it is polled, and the plan is made again every second or two. */
     static GuardPlan plan(GuardSnapshot snapshot, ObservedLease lease) {
-        for (Pod waiting : lease.awaitingVolumes()) {
+        for (Pod waiting : Stream.concat(lease.awaitingVolumes().stream(), lease.unscheduled().stream()).toList()) {
             List<Volumes.Attachment> attachments = snapshot.volumes().awaitedBy(waiting);
             if (!attachments.isEmpty()) {
-                return plan(snapshot, waiting, attachments);
+                return underHold(snapshot, waiting, plan(snapshot, waiting, attachments));
+            }
+        }
+        for (Pod waiting : lease.awaitingVolumes()) {
+            Optional<Volumes.AttachError> error = snapshot.volumes().attachError(waiting);
+            if (error.isPresent()) {
+                return reportAttachError(waiting, error.get());
             }
         }
         return GuardPlan.NONE;
     }
 
+    /** Polls while a pod is held back, in any phase. Without a lease that was held before, its disk is left to Kubernetes or to another workload. */
+    static GuardPlan awaitDetach(GuardSnapshot snapshot, ObservedLease lease) {
+        GuardPlan plan = GuardPlan.NONE;
+        for (Pod pod : lease.unscheduled()) {
+            for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(pod)) {
+                if (attachment.nodeLost() && !lease.view().isVacated() && attachment.users().isEmpty()) {
+                    plan = plan.and(GuardPlan.blocked(Reason.DetachPending, "pod " + pod.getMetadata().getName()
+                            + " is not scheduled until " + attachment.subject()
+                            + " has been detached from the lost node " + attachment.node().name()));
+                } else if (attachment.object().filter(object -> object.detachError().isEmpty()).isPresent()) {
+                    plan = plan.and(GuardPlan.after(Timings.UNMOUNT_POLL));
+                }
+            }
+        }
+        return plan;
+    }
+
+    /** The hold is usually there since the lost pod's removal. It is missing if somebody else has removed that pod, or the marker. */
+    private static GuardPlan underHold(GuardSnapshot snapshot, Pod waiting, GuardPlan plan) {
+        for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(waiting)) {
+            if (attachment.holdsBack() && attachment.nodeLost()) {
+                Hold hold = Hold
+                        .of(snapshot.target(), waiting, snapshot.volumes().of(waiting), attachment.node().name())
+                        .orElse(null);
+                if (hold != null && hold.requiredBy().isPresent()
+                        && !attachment.podNames().contains(hold.marker().getMetadata().getName())) {
+                    return plan.under(hold);
+                }
+            }
+        }
+        return plan;
+    }
+
     private static GuardPlan plan(GuardSnapshot snapshot, Pod waiting, List<Volumes.Attachment> attachments) {
         GuardPlan plan = GuardPlan.NONE;
         for (Volumes.Attachment attachment : attachments) {
-            plan = plan.and(reportSlowDetach(attachment, snapshot.now()));
-            if (!attachment.nodeLost()) {
+            plan = plan.and(reportSlowDetach(attachment, snapshot.volumes().attachError(waiting), snapshot.now()));
+            if (!attachment.nodeLost() && !attachment.holdsBack()) {
                 plan = plan.and(awaitUnmount(waiting, attachment));
             }
         }
@@ -55,7 +97,8 @@ final class VolumeMoves {
         }
         GuardPlan markers = GuardPlan.of(lost.stream()
                 .filter(attachment -> attachment.node().node().isPresent() && attachment.users().isEmpty()
-                        && !attachment.marked())
+                        && !attachment.podNames()
+                                .contains(NodeMarkers.name(attachment.entry(), attachment.node().name())))
                 .map(attachment -> new GuardAction.MarkStaleMount(
                         NodeMarkers.staleMount(snapshot.target(), waiting, attachment)))
                 .toList());
@@ -103,8 +146,14 @@ final class VolumeMoves {
                 : GuardPlan.NONE;
     }
 
-    private static GuardPlan reportSlowDetach(Volumes.Attachment attachment, Instant now) {
+    private static GuardPlan reportSlowDetach(Volumes.Attachment attachment, Optional<Volumes.AttachError> attachError,
+            Instant now) {
         VolumeAttachment object = attachment.object().orElse(null);
+        if (object == null && attachment.holdsBack()) {
+            return GuardPlan.blocked(Reason.DetachPending, "the next pod is held back, because the controller cannot"
+                    + " tell whether " + attachment.subject() + " has been detached from node "
+                    + attachment.node().name() + "; allow it to get volumeattachments");
+        }
         if (object == null || object.detachingSince().isEmpty()) {
             return GuardPlan.NONE;
         }
@@ -112,9 +161,9 @@ final class VolumeMoves {
         String pending = "driver " + driver + " has not detached " + attachment.subject() + " from node "
                 + attachment.node().name();
         if (!object.detachError().isEmpty()) {
-            return GuardPlan.blocked(Reason.DetachPending, pending + ": " + object.detachError()
-                    + ". It retries within five minutes, or at once after `kubectl annotate --overwrite volumeattachment "
-                    + object.name() + " retry=$(date +%s)`");
+            // The attach for a pod that was scheduled already has failed all along, and has a back-off of its own.
+            String names = object.name() + attachError.map(error -> " " + error.object().name()).orElse("");
+            return GuardPlan.blocked(Reason.DetachPending, pending + ": " + object.detachError() + retryAdvice(names));
         }
         Duration expected = StorageDriver.named(driver).map(StorageDriver::most).filter(Duration::isPositive)
                 .orElse(Timings.SLOW_DETACH);
@@ -122,6 +171,17 @@ final class VolumeMoves {
                 ? GuardPlan.blocked(Reason.DetachPending,
                         pending + ", and reports no error; check that its controller runs, and not on that node")
                 : GuardPlan.NONE;
+    }
+
+    private static GuardPlan reportAttachError(Pod waiting, Volumes.AttachError error) {
+        return GuardPlan.blocked(Reason.AttachFailed, "driver " + error.volume().csi().orElseThrow().driver()
+                + " has not attached " + error.volume().subject() + " to node " + waiting.getSpec().getNodeName() + ": "
+                + error.object().attachError() + retryAdvice(error.object().name()));
+    }
+
+    private static String retryAdvice(String attachments) {
+        return ". It retries within five minutes, or at once after `kubectl annotate --overwrite volumeattachment "
+                + attachments + " retry=$(date +%s)`";
     }
 
     private static String qualifiedName(Pod pod) {

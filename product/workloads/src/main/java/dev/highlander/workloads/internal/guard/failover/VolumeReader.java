@@ -9,10 +9,13 @@ import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.internal.guard.storage.VolumeAttachment;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +29,18 @@ import java.util.stream.Stream;
 final class VolumeReader {
     private final ClusterCache cache;
     private final NodeHeartbeats heartbeats;
+    private final DetachWait detach;
     /** For each workload that waits for a volume, the uids of the pods that keep it on a lost node. They may belong to other workloads. */
     private final Map<WorkloadKey, Set<String>> blockers;
 
     VolumeReader(ClusterCache cache, NodeHeartbeats heartbeats, WorkloadMemory memory) {
         this.cache = cache;
         this.heartbeats = heartbeats;
+        this.detach = new DetachWait(cache, heartbeats);
         this.blockers = memory.newMap();
     }
 
-    /** The storage of every pod that has a node, without attachments. While the holder is ready, that only serves a warning. */
+    /** The storage of every pod that has a node or can be held back, without attachments. While the holder is ready, that only serves a warning. */
     Volumes classify(List<ObservedLease> leases) {
         Map<String, PodStorage> byPod = new HashMap<>();
         for (ObservedLease lease : leases) {
@@ -48,20 +53,27 @@ final class VolumeReader {
                             cache.storage(pod, pod.getSpec().getNodeName(), healthy ? ClusterCache.STALE : maxAge));
                 }
             }
+            lease.unscheduled().forEach(pod -> byPod.put(pod.getMetadata().getUid(), cache.storage(pod)));
         }
         if (byPod.values().stream().flatMap(pod -> pod.volumes().stream()).anyMatch(ClassifiedVolume::isMovable)) {
             heartbeats.watch();
         }
-        return new Volumes(byPod, Map.of(), Set.of());
+        return new Volumes(byPod, Map.of(), Set.of(), Map.of());
     }
 
     /** Adds where the volumes of waiting pods are attached, and which pods block a move. */
-    Volumes addAttachments(WorkloadKey key, List<ObservedLease> leases, Volumes volumes) {
+    Volumes addAttachments(WorkloadKey key, List<ObservedLease> leases, Volumes volumes, Instant now) {
         blockers.remove(key);
         Map<String, List<Volumes.Attachment>> awaited = new HashMap<>();
+        Map<String, Volumes.AttachError> attachErrors = new HashMap<>();
         for (ObservedLease lease : leases) {
             for (Pod waiting : lease.awaitingVolumes()) {
-                awaited.put(waiting.getMetadata().getUid(), awaitedBy(waiting, volumes.of(waiting), lease));
+                String uid = waiting.getMetadata().getUid();
+                awaited.put(uid, awaitedBy(waiting, volumes.of(waiting), lease, now));
+                attachError(waiting, volumes.of(waiting)).ifPresent(error -> attachErrors.put(uid, error));
+            }
+            for (Pod pod : lease.unscheduled()) {
+                awaited.put(pod.getMetadata().getUid(), holdingBack(pod, volumes.of(pod), lease, now));
             }
         }
         Set<String> blocking = awaited.values().stream().flatMap(List::stream)
@@ -72,33 +84,85 @@ final class VolumeReader {
             blockers.put(key, blocking);
         }
         return new Volumes(volumes.storage(), awaited,
-                blockers.values().stream().flatMap(Set::stream).collect(Collectors.toSet()));
+                blockers.values().stream().flatMap(Set::stream).collect(Collectors.toSet()), attachErrors);
     }
 
-    /** The volumes are classified again for each old node, because only the attachment there can show that the driver's detach does nothing. */
-    private List<Volumes.Attachment> awaitedBy(Pod waiting, PodStorage storage, ObservedLease lease) {
+    private List<Volumes.Attachment> awaitedBy(Pod waiting, PodStorage storage, ObservedLease lease, Instant now) {
+        Set<String> nodes = earlierNodes(storage, lease);
+        lease.awaitingVolumes().forEach(pod -> nodes.remove(pod.getSpec().getNodeName()));
+        return attachments(waiting, nodes, lease, now);
+    }
+
+    /** Empty unless the pod is held back. A disk on a healthy node does not concern it: the scheduler may well choose that node. */
+    private List<Volumes.Attachment> holdingBack(Pod unscheduled, PodStorage storage, ObservedLease lease,
+            Instant now) {
+        if (disks(storage).noneMatch(ClassifiedVolume::isMovable)) {
+            return List.of();
+        }
+        Set<String> nodes = earlierNodes(storage, lease);
+        lease.view().holder().map(LeaseView.Holder::node).filter(node -> !node.isEmpty()).ifPresent(nodes::add);
+        List<Volumes.Attachment> found = attachments(unscheduled, nodes, lease, now);
+        return found.stream().anyMatch(Volumes.Attachment::holdsBack)
+                ? found.stream().filter(each -> each.holdsBack() || each.nodeLost()).toList()
+                : List.of();
+    }
+
+    private Set<String> earlierNodes(PodStorage storage, ObservedLease lease) {
         Set<String> nodes = new TreeSet<>();
         disks(storage).forEach(disk -> nodes.addAll(cache.nodesOf(disk.volume())));
         lease.view().loss().map(LeaseView.Loss::node).filter(node -> !node.isEmpty()).ifPresent(nodes::add);
-        lease.awaitingVolumes().forEach(pod -> nodes.remove(pod.getSpec().getNodeName()));
-        return nodes.stream().flatMap(node -> disks(cache.storage(waiting, node, ClusterCache.RECENT))
-                .flatMap(disk -> attachment(disk, cache.node(node, ClusterCache.FRESH)).stream())).toList();
+        return nodes;
+    }
+
+    /** The volumes are classified again for each old node, because only the attachment there can show that the driver's detach does nothing. */
+    private List<Volumes.Attachment> attachments(Pod waiting, Set<String> nodes, ObservedLease lease, Instant now) {
+        List<Volumes.Attachment> found = new ArrayList<>();
+        for (String node : nodes) {
+            for (ClassifiedVolume disk : disks(cache.storage(waiting, node, ClusterCache.RECENT)).toList()) {
+                attachment(waiting, disk, cache.node(node, ClusterCache.FRESH), lease, now).ifPresent(found::add);
+            }
+        }
+        return found;
     }
 
     /** Empty if the disk has left that node. */
-    private Optional<Volumes.Attachment> attachment(ClassifiedVolume disk, NodeView node) {
-        CsiVolume csi = disk.volume().csi().orElseThrow();
-        CsiVolume entry = Stream.concat(node.volumesInUse().stream(), node.volumesAttached().stream())
-                .filter(csi::isListedAs).findFirst().orElse(csi);
+    private Optional<Volumes.Attachment> attachment(Pod waiting, ClassifiedVolume disk, NodeView node,
+            ObservedLease lease, Instant now) {
+        CsiVolume entry = node.entryOf(disk.volume().csi().orElseThrow());
         boolean inUse = node.volumesInUse().contains(entry);
-        Optional<VolumeAttachment> object = cache.attachment(entry, node.name());
-        if (!inUse && object.isEmpty()) {
+        Optional<Optional<VolumeAttachment>> read = ApiErrors
+                .ifAllowed(() -> cache.attachment(entry, node.name(), ClusterCache.FRESH));
+        if (!inUse && read.isPresent() && read.get().isEmpty()) {
             return Optional.empty();
         }
-        String marker = NodeMarkers.name(entry, node.name());
-        return Optional.of(new Volumes.Attachment(disk, node, !node.isReady() || heartbeats.isOverdue(node.name()),
-                entry, inUse, object, cache.usersOf(entry, node.name()),
-                cache.podsOn(node.name()).stream().anyMatch(pod -> marker.equals(pod.getMetadata().getName()))));
+        Set<String> podNames = cache.podsOn(node.name()).stream().map(pod -> pod.getMetadata().getName())
+                .collect(Collectors.toSet());
+        boolean lost = !node.isReady() || heartbeats.isOverdue(node.name());
+        // A new leader needs some seconds to find a node lost, and so does any leader after a short lease.
+        boolean suspect = lost || podNames.contains(NodeMarkers.name(entry, node.name()))
+                || lease.mayHaveLostHolderOn(node.name());
+        Duration waited = lease.view().lossOfLastHolder().map(loss -> Duration.between(loss.at(), now))
+                .orElse(Duration.ZERO);
+        boolean holdsBack = waiting.getSpec().getNodeName() == null && disk.isMovable() && suspect
+                && detach.lasts(entry, disk.refusesSecondAttachment(), node.name(), waited);
+        if (!inUse && read.isEmpty() && !holdsBack) {
+            return Optional.empty();
+        }
+        return Optional.of(new Volumes.Attachment(disk, node, lost, entry, inUse, read.orElse(Optional.empty()),
+                cache.usersOf(entry, node.name()), podNames, holdsBack));
+    }
+
+    private Optional<Volumes.AttachError> attachError(Pod waiting, PodStorage storage) {
+        for (ClassifiedVolume disk : disks(storage).toList()) {
+            Optional<VolumeAttachment> object = ApiErrors.ifAllowed(() -> cache
+                    .attachment(disk.volume().csi().orElseThrow(), waiting.getSpec().getNodeName(),
+                            ClusterCache.RECENT))
+                    .orElse(Optional.empty());
+            if (object.isPresent() && !object.get().attachError().isEmpty()) {
+                return Optional.of(new Volumes.AttachError(disk.volume(), object.get()));
+            }
+        }
+        return Optional.empty();
     }
 
     private static Stream<ClassifiedVolume> disks(PodStorage storage) {

@@ -27,6 +27,13 @@ public record ClassifiedVolume(PodVolume volume, VolumeClass volumeClass, String
         return move != Move.NEVER;
     }
 
+    /** Whether its driver is known to keep it from a second node while the first still has it, as after a failed detach. */
+    public boolean refusesSecondAttachment() {
+        StorageDriver driver = volume.csi().flatMap(csi -> StorageDriver.named(csi.driver())).orElse(null);
+        return volumeClass == VolumeClass.EXCLUSIVE && driver != null
+                && driver.refusesSecondAttachment(volume.attributes());
+    }
+
     /** Such as "claim data is unfenced (its type is nfs)". */
     public String describe() {
         return volume.subject() + " is " + volumeClass.name().toLowerCase(Locale.ROOT) + " (" + why + ")";

@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * @param least of the expected time of a detach and an attach; like {@code most}, zero if it is not known
  */
 public record StorageDriver(String name, String storage, boolean exclusive, Duration least, Duration most,
-        Map<String, String> unfencedIf, boolean heldWhileAlive, String note, String evidence, String source) {
+        Map<String, String> unfencedIf, boolean refusesSecond, Map<String, String> attachesTwiceIf,
+        boolean heldWhileAlive, String note, String evidence, String source) {
     /** All entries, in the file's order. */
     public static final List<StorageDriver> CATALOGUE = load();
 
@@ -32,7 +33,16 @@ public record StorageDriver(String name, String storage, boolean exclusive, Dura
 
     /** The first of a volume's attributes with which this driver does not fence, as {@code key=value}. */
     Optional<String> unsafeAttribute(Map<String, String> attributes) {
-        for (Map.Entry<String, String> rule : unfencedIf.entrySet()) {
+        return firstMatch(unfencedIf, attributes);
+    }
+
+    /** Whether the driver is known to refuse a volume with these attributes to a node while another one has it. */
+    boolean refusesSecondAttachment(Map<String, String> attributes) {
+        return refusesSecond && firstMatch(attachesTwiceIf, attributes).isEmpty();
+    }
+
+    private static Optional<String> firstMatch(Map<String, String> rules, Map<String, String> attributes) {
+        for (Map.Entry<String, String> rule : rules.entrySet()) {
             for (Map.Entry<String, String> attribute : attributes.entrySet()) {
                 if (attribute.getKey().equalsIgnoreCase(rule.getKey())
                         && String.valueOf(attribute.getValue()).matches("(?i)" + rule.getValue())) {
@@ -53,12 +63,17 @@ public record StorageDriver(String name, String storage, boolean exclusive, Dura
     }
 
     private static StorageDriver parse(JsonNode entry) {
-        Map<String, String> unfencedIf = new TreeMap<>();
-        entry.path("unfencedIf").forEachEntry((key, pattern) -> unfencedIf.put(key, pattern.asText()));
         return new StorageDriver(entry.required("name").asText(), entry.required("storage").asText(),
                 entry.path("exclusive").asBoolean(), Duration.ofSeconds(entry.at("/seconds/0").asLong()),
-                Duration.ofSeconds(entry.at("/seconds/1").asLong()), unfencedIf,
+                Duration.ofSeconds(entry.at("/seconds/1").asLong()), patterns(entry.path("unfencedIf")),
+                entry.path("refusesSecond").asBoolean(), patterns(entry.path("attachesTwiceIf")),
                 entry.path("heldWhileAlive").asBoolean(), entry.required("note").asText(),
                 entry.required("evidence").asText(), entry.required("source").asText());
+    }
+
+    private static Map<String, String> patterns(JsonNode byAttribute) {
+        Map<String, String> patterns = new TreeMap<>();
+        byAttribute.forEachEntry((key, pattern) -> patterns.put(key, pattern.asText()));
+        return patterns;
     }
 }

@@ -12,9 +12,10 @@ import java.util.Optional;
  *        treats a driver that cannot detach; otherwise {@code BY_DRIVER}
  * @param detachingSince when the attachment's deletion was requested, by the API server's clock
  * @param detachError the driver's last error; empty if there was none
+ * @param attachError the same for an attach that has not succeeded yet
  */
 public record VolumeAttachment(String name, String uid, PodVolume.Detach detach, Optional<Instant> detachingSince,
-        String detachError) {
+        String detachError, String attachError) {
     public static final String PATH = "/apis/storage.k8s.io/v1/volumeattachments";
 
     public static String path(CsiVolume volume, String node) {
@@ -31,6 +32,7 @@ public record VolumeAttachment(String name, String uid, PodVolume.Detach detach,
                 : PodVolume.Detach.BY_DRIVER;
         Optional<Instant> detachingSince = Timestamps.parse(object.at("/metadata/deletionTimestamp").asText());
         String detachError = object.at("/status/detachError/message").asText();
-        return new VolumeAttachment(name, uid, detach, detachingSince, detachError);
+        String attachError = attached ? "" : object.at("/status/attachError/message").asText();
+        return new VolumeAttachment(name, uid, detach, detachingSince, detachError, attachError);
     }
 }

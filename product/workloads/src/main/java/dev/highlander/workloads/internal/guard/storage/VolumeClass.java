@@ -2,7 +2,7 @@ package dev.highlander.workloads.internal.guard.storage;
 
 /** What a volume allows when the lease of its pod has expired. */
 public enum VolumeClass {
-    /** Its provider attaches it to one node at a time. The pod is replaced, and the volume follows. */
+    /** Its driver's detach cuts the old node off. The pod is replaced, and the volume follows. */
     EXCLUSIVE,
     /** It is read-only, is not passed on to the next pod, or its owner has accepted late writes. The pod is replaced. */
     HARMLESS,

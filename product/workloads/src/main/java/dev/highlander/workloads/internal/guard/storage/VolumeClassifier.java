@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /**
  * Decides whether a write of a lost node can land on a volume after another node has mounted it. The guard stops the program, but not the kernel, which
- * flushes its cache when the network returns. A detach that hangs is therefore safe, and one that does nothing is not. Whatever is not known to be safe is
- * unfenced. Pure.
+ * flushes its cache when the network returns. So the driver's detach must cut the node off, and the leader holds the successor back until that detach has
+ * succeeded. Whatever is not known to be safe is unfenced. Pure.
  *
  * @param moveVolumes the setting {@code guard.moveVolumes}
  * @param fencingDrivers the setting {@code guard.fencingDrivers}, which adds to the exclusive drivers of the catalogue

@@ -34,6 +34,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -313,6 +314,18 @@ public final class ApiWriter {
         write(() -> client.raw(path(pod), "DELETE",
                 Map.of("apiVersion", "v1", "kind", "DeleteOptions", "gracePeriodSeconds", 0, "preconditions",
                         Map.of("uid", pod.getMetadata().getUid()))));
+    }
+
+    /** Fails as {@link #forceDeleteGuarded} would, and deletes nothing. The API server ignores the query of a deletion that has a body. */
+    public void dryRunForceDelete(Pod pod) {
+        write(() -> client.raw(path(pod), "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions",
+                "gracePeriodSeconds", 0, "dryRun", List.of("All"))));
+    }
+
+    /** Deletes a Job's unscheduled pod as the Job controller does when it suspends a Job: without its tracking finalizer, a pod counts as no failure. */
+    public void deleteUncounted(Pod pod) {
+        patchPod(pod, finalizerPatch(pod, "batch.kubernetes.io/job-tracking", false));
+        forceDeleteGuarded(pod);
     }
 
     /** Asks a volume's driver to detach it. The attachment stays until the driver has removed its finalizer. */

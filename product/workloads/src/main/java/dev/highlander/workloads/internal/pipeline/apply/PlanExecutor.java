@@ -108,7 +108,7 @@ public final class PlanExecutor {
     private void create(Snapshot snapshot, Rendered desired) {
         HasMetadata object = desired.object();
         if (object instanceof Pod pod) {
-            placement.steer(snapshot.key(), pod);
+            placement.prepare(snapshot.key(), pod);
         } else {
             PodTemplates.annotate(object.getMetadata(), Marks.OWN_NAMES,
                     String.join(",", new MarkedObject(object).ownNames()));

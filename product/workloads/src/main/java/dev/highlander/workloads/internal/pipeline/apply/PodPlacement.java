@@ -4,6 +4,8 @@ import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
+import dev.highlander.workloads.internal.guard.storage.PodVolume;
+import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashSet;
@@ -19,6 +21,18 @@ import java.util.stream.Stream;
  * @param failover steers the pods of host programs with {@code failover}
  */
 public record PodPlacement(GuardCache guards, List<String> architectures, BiConsumer<WorkloadKey, Pod> failover) {
+
+    /** For the pod of a process, before its creation. With a disk it gets the scheduling gate, so that it can wait for a detach. It is steered there. */
+    public void prepare(WorkloadKey key, Pod pod) {
+        PodSpec spec = pod.getSpec();
+        boolean mayHaveDisk = PodVolume.of(spec).stream().anyMatch(PodVolume::needsDetach);
+        boolean namesNode = spec.getNodeName() != null && !spec.getNodeName().isEmpty();
+        if (GuardedPod.isGuarded(spec) && mayHaveDisk && !namesNode) {
+            SchedulingGate.close(pod);
+        } else {
+            steer(key, pod);
+        }
+    }
 
     public void steer(WorkloadKey key, Pod pod) {
         if (StartClaim.isRequired(pod)) {

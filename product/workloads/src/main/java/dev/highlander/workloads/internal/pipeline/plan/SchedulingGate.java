@@ -2,10 +2,22 @@ package dev.highlander.workloads.internal.pipeline.plan;
 
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSchedulingGate;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The scheduling gate {@link Marks#GATE}, behind which a pod waits for the leader. */
 public final class SchedulingGate {
     private SchedulingGate() {}
+
+    /** Adds the gate to a pod that has yet to be created. */
+    public static void close(Pod pod) {
+        if (!isClosed(pod)) {
+            List<PodSchedulingGate> gates = new ArrayList<>(pod.getSpec().getSchedulingGates());
+            gates.add(new PodSchedulingGate(Marks.GATE));
+            pod.getSpec().setSchedulingGates(gates);
+        }
+    }
 
     public static boolean isClosed(Pod pod) {
         return pod.getSpec().getSchedulingGates().stream().anyMatch(gate -> Marks.GATE.equals(gate.getName()));

@@ -5,12 +5,14 @@ import dev.highlander.workloads.report.Fault;
 /** The reasons that the controller gives itself, spelled as in conditions and events. {@code docs/reference/status.md} explains each. */
 public enum Reason implements Cause {
     // Of conditions. Some are reasons of events too.
-    Adopting, BackfillFailed, BackOff, ClaimNotMounted, ClaimReplaced, ClockSkew, Completed, ConfigChanged,
+    Adopting, AttachFailed, BackfillFailed, BackOff, ClaimNotMounted, ClaimReplaced, ClockSkew, Completed,
+    ConfigChanged,
     ConfigMapUnreadable,
     CrashLoopBackOff,
     CreateFailed, Creating, DetachFailed, DetachPending, DowngradeRisk, EgressRestricted, Ending, FailedCreate, Gone,
     GuardedPodsRemain,
-    GuardStuck, GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
+    GuardStuck, GuardUnavailable, HolderNotReady, HoldFailed, ImageUnreadable, InactiveCluster, Interrupted,
+    InterventionUnreadable,
     InvalidSpec, LastRunFailed, MissedSchedule, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NodeLost,
     NoPod, NoReplicas,
     NoSuccessor, NotConfigured, NotReady, Orphaning, OtherNode, Paused, Pending, ReadingImage, ReadinessTimeout,

@@ -14,12 +14,14 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.failover.lease.WatchedLeases;
 import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.LateWrites;
 import dev.highlander.workloads.internal.guard.storage.VolumeAttachment;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.Node;
@@ -53,6 +55,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     private static final CsiVolume DISK = new CsiVolume("disk.example.com", "d1");
     private static final String SOURCE = "csi: {driver: disk.example.com, volumeHandle: d1}";
     private static final String CLAIM = "volumes: [{name: data, persistentVolumeClaim: {claimName: data}}], ";
+    private static final String FORBIDDEN = "forbidden";
     private static final String MAIN = "containers: [{name: main, image: app, command: [serve]}]";
     private static final LeaseRecord HELD = LeaseRecord.fresh().with(Field.HOLDER, "old").with(Field.POD_UID, "old")
             .with(Field.NODE, "lost").with(Field.RELEASED, "").with(Field.RENEWED, NOW.toString());
@@ -80,6 +83,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     private int heartbeatAge = 13;
     private Duration nodeClockBehind = Duration.ZERO;
     private String attachment = "metadata: {uid: attachment, name: csi-1, finalizers: [attacher]}";
+    private String nextAttachment = "";
     private String accepted = "";
     private int requests;
     private boolean earlierRole;
@@ -298,6 +302,89 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         assertThat(NodeMarkers.wasKeptWaiting(pod)).isEqualTo(replaced);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            expired  | 13 | in-use
+            expired  | 3  | ''
+            released | 13 | in-use
+            released | 3  | gate
+            held     | 3  | ''
+            """)
+    void aGateOpensOnlyIfTheOldNodeIsHealthyAndItsHolderHasReleasedTheLease(String how, int age, String expected) {
+        heartbeatAge = age;
+        lease = switch (how) {
+            case "held" -> HELD; // by a pod that somebody has force-deleted
+            case "released" -> lease.with(Field.CAUSE, "released"); // it keeps an earlier loss
+            default -> lease;
+        };
+        gate();
+        assertThat(summary()).isEqualTo(expected);
+    }
+
+    @Test
+    void aNewLeaderDoesNotTakeTheEditOfTheLastForAnUnmount() {
+        inUse = false;
+        heartbeatAge = 0;
+        gate();
+        assertThat(summary()).isEmpty();
+    }
+
+    @Test
+    void aGateOpensWhenAnotherPodGoesOnUsingTheDiskOnAHealthyNode() {
+        heartbeatAge = 0;
+        lease = HELD.expired(NOW.minusSeconds(20));
+        neighbours.add(GuardedPods.of("backup", "lost", CLAIM + MAIN));
+        gate();
+        GuardObserver observer = observerThatSawTheHeartbeat();
+        for (int beat = 1; beat <= 2; beat++) {
+            assertThat(plan(observer, "db", waiting).actions()).isEmpty();
+            elapsed = elapsed.plusSeconds(10);
+            heartbeatAge -= 10;
+        }
+        assertThat(plan(observer, "db", waiting).actions()).singleElement().isInstanceOf(GuardAction.OpenGate.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            disk.example.com         | {}                     | DetachPending
+            cinder.csi.openstack.org | {}                     | DetachPending
+            pd.csi.storage.gke.io    | {force-attach: 'true'} | DetachPending
+            pd.csi.storage.gke.io    | {}                     | gate
+            """)
+    void anAttachmentThatCannotBeReadHoldsThePodBackUnlessTheDriverRefusesASecondOne(String driver, String attributes,
+            String expected) {
+        bind("default", "data", "ReadWriteOnce",
+                "csi: {driver: %s, volumeHandle: d1, volumeAttributes: %s}".formatted(driver, attributes));
+        listed = new CsiVolume(driver, "d1");
+        inUse = false;
+        attachment = FORBIDDEN;
+        gate();
+        assertThat(summary()).isEqualTo(expected);
+    }
+
+    @Test
+    void theAdviceForAFailedDetachNamesTheFailedAttachmentOfAScheduledPodToo() {
+        inUse = false;
+        attachment = "metadata: {name: csi-1, finalizers: [attacher], deletionTimestamp: '%s'}\nstatus: {detachError: {message: busy}}"
+                .formatted(NOW);
+        nextAttachment = "metadata: {name: csi-2}\nstatus: {attachError: {message: in use}}";
+        assertThat(plan().blocked().orElseThrow().message()).contains("volumeattachment csi-1 csi-2 retry=");
+    }
+
+    @Test
+    void anAttachThatFailsOnTheNewNodeBlocksTheFailover() {
+        inUse = false;
+        attachment = "";
+        nextAttachment = "metadata: {name: csi-2}\nstatus: {attachError: {message: no free slot}}";
+        assertThat(summary()).isEqualTo("AttachFailed");
+        assertThat(plan().blocked().orElseThrow().message()).contains("node next: no free slot", "csi-2");
+    }
+
+    private void gate() {
+        waiting.getSpec().setNodeName(null);
+        SchedulingGate.close(waiting);
+    }
+
     private Pod marker() {
         return ((GuardAction.MarkStaleMount) plan().actions().getFirst()).marker();
     }
@@ -318,10 +405,17 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     private String summary() {
         GuardPlan plan = plan();
         return Stream.concat(plan.actions().stream().filter(action -> !(action instanceof GuardAction.MarkStaleMount))
-                .map(action -> ((GuardAction.MoveVolume) action).attachment())
-                .flatMap(found -> Stream.concat(Stream.of("in-use").filter(_ -> found.inUse()),
-                        found.deletable().map(VolumeAttachment::uid).stream())),
-                plan.blocked().map(Fault::reason).stream()).collect(Collectors.joining(" or "));
+                .flatMap(VolumeMovesTest::describe), plan.blocked().map(Fault::reason).stream())
+                .collect(Collectors.joining(" or "));
+    }
+
+    private static Stream<String> describe(GuardAction action) {
+        if (action instanceof GuardAction.OpenGate) {
+            return Stream.of("gate");
+        }
+        Volumes.Attachment found = ((GuardAction.MoveVolume) action).attachment();
+        return Stream.concat(Stream.of("in-use").filter(_ -> found.inUse()),
+                found.deletable().map(VolumeAttachment::uid).stream());
     }
 
     private GuardPlan plan() {
@@ -412,10 +506,15 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     public Optional<JsonNode> json(String path) {
         requests++;
         if (path.endsWith("/" + listed.attachmentName("lost"))) {
-            return Optional.of(YAML.unmarshal(attachment, JsonNode.class));
+            if (attachment.equals(FORBIDDEN)) {
+                throw new KubernetesClientException("forbidden", 403, null);
+            }
+            return attachment.isEmpty() ? Optional.empty() : Optional.of(YAML.unmarshal(attachment, JsonNode.class));
         }
         if (path.contains("/volumeattachments/")) {
-            return Optional.empty();
+            return nextAttachment.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(YAML.unmarshal(nextAttachment, JsonNode.class));
         }
         if (earlierRole) {
             throw new KubernetesClientException("forbidden", 403, null);

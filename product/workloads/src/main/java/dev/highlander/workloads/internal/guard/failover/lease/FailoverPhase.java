@@ -43,6 +43,9 @@ public enum FailoverPhase {
     }
 
     private static FailoverPhase ofFree(GuardSnapshot snapshot, ObservedLease lease) {
+        if (lease.view().isVacated() && lease.pods().stream().anyMatch(snapshot.volumes()::holdBack)) {
+            return VolumeMoving;
+        }
         if (lease.awaitingVolumes().stream().flatMap(pod -> snapshot.volumes().of(pod).volumes().stream())
                 .anyMatch(each -> each.volume().needsDetach())) {
             return VolumeMoving;

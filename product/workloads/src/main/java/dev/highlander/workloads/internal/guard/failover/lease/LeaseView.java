@@ -113,6 +113,11 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                 .filter(loss -> !loss.uid.isEmpty() || !loss.node.isEmpty());
     }
 
+    /** The loss by which the lease has become free. The Lease keeps its last loss also when a later holder has released it. */
+    public Optional<Loss> lossOfLastHolder() {
+        return loss().filter(_ -> state == State.FREE && record.get(Field.CAUSE).equals("expired"));
+    }
+
     /** Whether a drill made the last holder lose the lease. */
     public boolean wasLostInDrill() {
         return FailoverCause.of(record.reportedCause()) == FailoverCause.DRILL;

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.failover.lease;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.guard.failover.placement.Nodes;
+import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,22 @@ public record ObservedLease(String name, List<Pod> pods, LeaseView view, boolean
     /** The pods that may be waiting for the volumes of a holder that has stopped. */
     public List<Pod> awaitingVolumes() {
         return pods.stream().filter(pod -> view.isVacated() && Volumes.mayBeAwaitedBy(pod)).toList();
+    }
+
+    /** The pods that can still be held back until a disk has left its old node. */
+    public List<Pod> unscheduled() {
+        return pods.stream().filter(pod -> pod.getSpec().getNodeName() == null && !pod.isMarkedForDeletion()
+                && !UnguardedWriters.outlastInitialization(pod)).toList();
+    }
+
+    /** Whether the last holder was on that node, and has neither released the lease nor shown that it goes on. */
+    public boolean mayHaveLostHolderOn(String node) {
+        if (view.holder().isEmpty()) {
+            return view.lossOfLastHolder().filter(loss -> loss.node().equals(node)).isPresent();
+        }
+        boolean goesOn = view.liveHolder().isPresent()
+                && holderPod().filter(pod -> !pod.isMarkedForDeletion()).isPresent();
+        return view.holder().get().node().equals(node) && !goesOn;
     }
 
     public boolean hasReadyStandby(Nodes nodes) {

@@ -14,7 +14,9 @@ public final class Timings {
     public static final Duration SETTLING = Duration.ofSeconds(20);
     /** A detach without an error is reported after this long, unless the catalogue expects another time. */
     public static final Duration SLOW_DETACH = Duration.ofSeconds(30);
-    /** The poll while a kubelet may either unmount or miss its heartbeat. */
+    /** A kubelet reports its mounts every 10 s. Before its first report, a missing entry is only the leader's own edit. */
+    public static final Duration MOUNTS_REPORTED = Duration.ofSeconds(15);
+    /** The poll while a kubelet may either unmount or miss its heartbeat, and while a pod is held back for a detach. */
     public static final Duration UNMOUNT_POLL = Duration.ofMillis(500);
     /** The poll while a failover is blocked. */
     public static final Duration SLOW_POLL = Duration.ofSeconds(5);

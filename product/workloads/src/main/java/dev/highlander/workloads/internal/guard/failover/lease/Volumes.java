@@ -19,13 +19,17 @@ import java.util.Set;
 /**
  * The volumes of a workload's pods. All keys are uids of pods.
  *
- * @param storage of each pod that has a node
- * @param awaited for a pod that waits for its volumes, where else they are attached
+ * @param storage of each pod that has a node, or can be held back
+ * @param awaited for a pod that waits for its volumes, where else they are attached; an unscheduled pod has entries only while it is held back
  * @param blockingMove the pods that keep a volume on a lost node while another pod waits for it
+ * @param attachErrors for a scheduled pod that waits for its volumes, the first that its own node fails to attach
  */
 public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachment>> awaited,
-        Set<String> blockingMove) {
-    public static final Volumes NONE = new Volumes(Map.of(), Map.of(), Set.of());
+        Set<String> blockingMove, Map<String, AttachError> attachErrors) {
+    public static final Volumes NONE = new Volumes(Map.of(), Map.of(), Set.of(), Map.of());
+
+    /** A volume, and its VolumeAttachment that has the driver's error. */
+    public record AttachError(PodVolume volume, VolumeAttachment object) {}
 
     /**
      * A node that still has a volume.
@@ -35,10 +39,11 @@ public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachme
      * @param inUse whether that status has it in {@code volumesInUse}
      * @param object empty if it is gone, or the controller may not read it
      * @param users the pods on that node that use the volume under any claim
-     * @param marked whether the node has its stale-mount marker
+     * @param podNames those of all pods on that node, the markers among them
+     * @param holdsBack whether the waiting pod must not be scheduled yet
      */
     public record Attachment(ClassifiedVolume volume, NodeView node, boolean nodeLost, CsiVolume entry, boolean inUse,
-            Optional<VolumeAttachment> object, List<Pod> users, boolean marked) {
+            Optional<VolumeAttachment> object, List<Pod> users, Set<String> podNames, boolean holdsBack) {
 
         /** How a message names the volume. */
         public String subject() {
@@ -59,6 +64,15 @@ public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachme
 
     public List<Attachment> awaitedBy(Pod pod) {
         return awaited.getOrDefault(pod.getMetadata().getUid(), List.of());
+    }
+
+    /** Whether a pod must not be scheduled, because its predecessor's node still has one of its disks. */
+    public boolean holdBack(Pod pod) {
+        return awaitedBy(pod).stream().anyMatch(Attachment::holdsBack);
+    }
+
+    public Optional<AttachError> attachError(Pod pod) {
+        return Optional.ofNullable(attachErrors.get(pod.getMetadata().getUid()));
     }
 
     /** Whether a pod may be waiting for a volume, and the expiry of its lease shows that nothing in its predecessor still writes that. */

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A node.
@@ -55,6 +56,12 @@ public record NodeView(String name, Optional<Node> node, Duration silentFor) {
     public List<CsiVolume> volumesAttached() {
         return node.map(Node::getStatus).stream().flatMap(status -> status.getVolumesAttached().stream())
                 .flatMap(volume -> CsiVolume.parse(volume.getName()).stream()).toList();
+    }
+
+    /** A volume as this node's status names it. */
+    public CsiVolume entryOf(CsiVolume volume) {
+        return Stream.concat(volumesInUse().stream(), volumesAttached().stream()).filter(volume::isListedAs).findFirst()
+                .orElse(volume);
     }
 
     private boolean hasReadiness(String status) {

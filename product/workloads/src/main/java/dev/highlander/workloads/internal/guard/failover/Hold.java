@@ -1,0 +1,91 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
+import dev.highlander.workloads.internal.guard.pod.HelperPods;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
+import dev.highlander.workloads.internal.guard.storage.CsiVolume;
+import dev.highlander.workloads.internal.guard.storage.PodStorage;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Toleration;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * A marker pod on a lost node that keeps a workload's new pods off every node, by a required anti-affinity on a label that all nodes share. It stands in
+ * for the scheduling gate, which the pods of injected and labelled workloads do not have. {@link Holds} places and removes it.
+ *
+ * @param disks those that the leader moves
+ */
+public record Hold(Pod marker, List<ClassifiedVolume> disks) {
+    /** All Linux nodes have the same value. */
+    static final String TOPOLOGY = "kubernetes.io/os";
+    private static final String LABEL_VALUE = "hold";
+    /** The annotation with the disks' names in a Node's status, one on each line. */
+    private static final String DISKS = "highlander.plexobject.io/disks";
+    private static final String JOB_LABEL = "job-name";
+
+    /**
+     * The hold for the successors of a pod. It is empty if they have a gate, if no disk moves, or if the workload will have no guarded pod again.
+     *
+     * @param pod the lost pod, or a successor
+     */
+    static Optional<Hold> of(GuardTarget target, Pod pod, PodStorage storage, String node) {
+        List<ClassifiedVolume> disks = storage.volumes().stream().filter(ClassifiedVolume::isMovable).toList();
+        if (disks.isEmpty() || target.injected().filter(GuardTarget.Injected::guarded).isEmpty()) {
+            return Optional.empty();
+        }
+        String names = disks.stream().map(disk -> disk.volume().csi().orElseThrow().uniqueName()).sorted()
+                .collect(Collectors.joining("\n"));
+        PodSpec spec = NodeMarkers.spec(target, pod, HelperPods.IDLE).withNodeName(node).withRestartPolicy("Always")
+                // A pod that terminates on a lost node would bind the scheduler for ever.
+                .withTerminationGracePeriodSeconds(0L)
+                // The leader has to remove it itself, to have the waiting pods scheduled at once.
+                .addToTolerations(new Toleration("NoExecute", NodeView.OUT_OF_SERVICE, "Exists", null, null)).build();
+        PodAffinityTerm term = spec.getAffinity().getPodAntiAffinity()
+                .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
+        term.setTopologyKey(TOPOLOGY);
+        if (NodeMarkers.belongsToJob(pod)) {
+            // A CronJob's template may have no label of its own, and the hold must not stop the namespace's servers.
+            term.getLabelSelector()
+                    .setMatchExpressions(List.of(new LabelSelectorRequirement(JOB_LABEL, "Exists", List.of())));
+        }
+        String identity = String.join("\n", target.key().toString(),
+                term.getLabelSelector().getMatchLabels().toString(), node, names);
+        Pod marker = new PodBuilder()
+                .withNewMetadataLike(NodeMarkers.metadata(pod, InjectedMarks.LOST_NODE, LABEL_VALUE))
+                .withName("highlander-hold-" + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)))
+                .addToLabels(Marks.TENANT, NodeMarkers.tenantOf(target, pod)).addToAnnotations(DISKS, names)
+                .addToAnnotations(InjectedMarks.LEASE, GuardedPod.lease(pod).orElseThrow()).endMetadata()
+                .withSpec(spec).build();
+        return Optional.of(new Hold(marker, disks));
+    }
+
+    static boolean isMarker(Pod pod) {
+        return LABEL_VALUE.equals(pod.getMetadata().getLabels().get(InjectedMarks.LOST_NODE));
+    }
+
+    static List<CsiVolume> disksOf(Pod marker) {
+        return marker.getMetadata().getAnnotations().getOrDefault(DISKS, "").lines()
+                .flatMap(name -> CsiVolume.parse(name).stream()).toList();
+    }
+
+    String node() {
+        return marker.getSpec().getNodeName();
+    }
+
+    /** The first disk that must not move without the hold, because its driver may attach it to a second node. */
+    Optional<ClassifiedVolume> requiredBy() {
+        return disks.stream().filter(disk -> !disk.refusesSecondAttachment()).findFirst();
+    }
+}

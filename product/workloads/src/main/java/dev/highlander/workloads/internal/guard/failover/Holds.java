@@ -1,0 +1,162 @@
+package dev.highlander.workloads.internal.guard.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.failover.lease.Timings;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
+import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
+import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
+import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Places a {@link Hold}, and removes it when its {@link DetachWait} has ended or its workload is gone. The marker belongs to the controllers' ClusterRole, so
+ * that Kubernetes deletes it at an uninstall. Thread-safe.
+ *
+ * @param exists whether an injected or labelled workload may still have its object
+ * @param controllers the controllers' own pods, which name that ClusterRole
+ */
+public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predicate<WorkloadKey> exists,
+        Supplier<List<Pod>> controllers, InstantSource clock) {
+    /** The annotation of a controller's pod that names a ClusterRole of its installation. */
+    public static final String CLUSTER_ROLE = "highlander.plexobject.io/cluster-role";
+
+    private static final Logger log = LoggerFactory.getLogger(Holds.class);
+    /** A detach that has taken this long hangs, and is polled less often. */
+    private static final Duration HANGS_AFTER = Duration.ofMinutes(3);
+
+    /** Places a hold if it is needed. Returns why the failover has to wait, if that has failed and a disk must not move without it. */
+    Optional<Fault> place(Hold hold) {
+        // A controller that may not read nodes moves no disk.
+        if (!ApiErrors.ifAllowed(() -> isNeeded(hold)).orElse(false)) {
+            return Optional.empty();
+        }
+        Optional<String> failure = create(hold);
+        if (failure.isEmpty()) {
+            return Optional.empty();
+        }
+        ClassifiedVolume disk = hold.requiredBy().orElse(null);
+        if (disk == null) {
+            log.warn("cannot hold the next pod back; its driver refuses a second attachment node={} error=\"{}\"",
+                    hold.node(), failure.get());
+            return Optional.empty();
+        }
+        return Optional.of(Reason.HoldFailed.fault(disk.volume().subject() + " stays on the lost node " + hold.node()
+                + ", because driver " + disk.volume().csi().orElseThrow().driver() + " may attach it to two nodes, and"
+                + " the marker pod that holds the next pod back until the detach cannot be placed: " + failure.get()
+                + ". Correct that, or make sure that the node is off and run `kubectl taint node " + hold.node()
+                + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`"));
+    }
+
+    Outcome reconcile(Pod marker) {
+        Duration age = Duration.between(Timestamps.orEpoch(marker.getMetadata().getCreationTimestamp()),
+                clock.instant());
+        String node = marker.getSpec().getNodeName();
+        boolean hasWorkload = InjectedWorkload
+                .keyOf(marker.getMetadata().getNamespace(), new MarkedObject(marker).annotation(InjectedMarks.LEASE))
+                .filter(exists).isPresent();
+        if (hasWorkload && !new PodFacts(marker).ended()
+                && Hold.disksOf(marker).stream().anyMatch(disk -> detach.lasts(disk, false, node, age))) {
+            return Outcome.again(age.compareTo(HANGS_AFTER) < 0 ? Timings.UNMOUNT_POLL : ClusterCache.FRESH);
+        }
+        release(marker);
+        return Outcome.done();
+    }
+
+    private boolean isNeeded(Hold hold) {
+        return hold.disks().stream().anyMatch(disk -> detach.lasts(disk.volume().csi().orElseThrow(),
+                disk.refusesSecondAttachment(), hold.node(), Duration.ZERO));
+    }
+
+    /** Returns why the marker does not bind the scheduler. */
+    private Optional<String> create(Hold hold) {
+        Optional<Node> node = detach.cache().node(hold.node(), ClusterCache.FRESH).node();
+        if (node.isPresent() && !node.get().getMetadata().getLabels().containsKey(Hold.TOPOLOGY)) {
+            return Optional.of("the node has no label " + Hold.TOPOLOGY);
+        }
+        try {
+            // A full quota rejects even a pod that exists.
+            if (reader.json(ObjectName.of(hold.marker()).path()).isEmpty()) {
+                writer.createIfAbsent(new PodBuilder(hold.marker()).editMetadata()
+                        .withOwnerReferences(installation().stream().toList()).endMetadata().build(), false);
+                log.info("holding new pods back until the detach pod=\"{}\" node={}", ObjectName.of(hold.marker()),
+                        hold.node());
+            }
+            return Optional.empty();
+        } catch (KubernetesClientException e) {
+            return Optional.of(ApiErrors.message(e));
+        }
+    }
+
+    /** Empty for controllers outside the cluster, and under roles that the chart has not made. */
+    private Optional<OwnerReference> installation() {
+        for (Pod controller : controllers.get()) {
+            String name = new MarkedObject(controller).annotation(CLUSTER_ROLE);
+            if (!name.isEmpty()) {
+                Optional<JsonNode> role = detach.cache().direct().jsonIfAllowed(
+                        "/apis/rbac.authorization.k8s.io/v1/clusterroles/"
+                                + URLEncoder.encode(name, StandardCharsets.UTF_8));
+                return role.map(found -> new OwnerReferenceBuilder().withApiVersion("rbac.authorization.k8s.io/v1")
+                        .withKind("ClusterRole").withName(name).withUid(found.at("/metadata/uid").asText()).build());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * The scheduler overlooks the marker's deletion, so the waiting pods are replaced; see {@link NodeMarkers#wasKeptWaiting}. A Job's pod goes while the
+     * hold still stands, because it must never run once its Job has stopped tracking it.
+     */
+    private void release(Pod marker) {
+        for (Pod pod : unscheduled(marker)) {
+            if (NodeMarkers.belongsToJob(pod) && NodeFit.isUnschedulable(pod)) {
+                writer.deleteUncounted(pod);
+            }
+        }
+        writer.forceDeleteGuarded(marker);
+        detach.cache().invalidate();
+        log.info("removed a hold pod=\"{}\" node={}", ObjectName.of(marker), marker.getSpec().getNodeName());
+        List<Pod> waiting = unscheduled(marker).stream().filter(pod -> !NodeMarkers.belongsToJob(pod)).toList();
+        waiting.forEach(writer::replaceUnschedulable);
+        // A deletion conflicts if the scheduler has just written its rejection into the pod's status.
+        List<String> uids = waiting.stream().map(pod -> pod.getMetadata().getUid()).toList();
+        unscheduled(marker).stream().filter(pod -> uids.contains(pod.getMetadata().getUid()))
+                .forEach(writer::replaceUnschedulable);
+    }
+
+    private List<Pod> unscheduled(Pod marker) {
+        LabelSelector held = NodeMarkers.termOf(marker).getLabelSelector();
+        return reader.client().pods().inNamespace(marker.getMetadata().getNamespace()).withLabelSelector(held).list()
+                .getItems().stream().filter(pod -> GuardedPod.isGuarded(pod.getSpec())
+                        && !pod.isMarkedForDeletion() && pod.getSpec().getNodeName() == null
+                        && pod.getSpec().getSchedulingGates().isEmpty())
+                .toList();
+    }
+}
