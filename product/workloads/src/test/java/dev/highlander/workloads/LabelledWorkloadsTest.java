@@ -10,6 +10,7 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -23,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +149,21 @@ class LabelledWorkloadsTest extends LabelFixture {
                 """).create();
 
         assertThat(apply(owner("StatefulSet", "db")).path("warnings").toString()).contains("NetworkPolicy deny");
+    }
+
+    @Test
+    void admissionAndStatusWarnThatTheAgentSharesAMemoryLimitOfThePod() throws IOException {
+        ObjectNode set = with(owner("StatefulSet", "db"), "/spec/template/spec/resources/limits/memory", "256Mi");
+        String warning = "shares the pod's memory limit of 256Mi";
+        assertThat(review(set, true).path("warnings").toString()).contains(warning);
+        create(set);
+        Pod guarded = guard(awaitPod("db", _ -> true));
+        assertThat(GuardCoverage.ofInjected(List.of(guarded), Optional.empty(), "").warnings()).singleElement()
+                .asString().contains(warning);
+
+        assertThat(review(with(set, MAIN + "resources/limits/memory", "129Mi"), true).toString()).contains(warning);
+        assertThat(review(with(set, MAIN + "resources/limits/memory", "128Mi"), true).toString())
+                .doesNotContain(warning);
     }
 
     @Test

@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
 import dev.highlander.workloads.internal.guard.inject.Preflight;
 import dev.highlander.workloads.internal.guard.inject.RelatedObjects;
+import dev.highlander.workloads.internal.guard.pod.AgentResources;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -65,6 +66,7 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
 
         Pod pod = PodTrial.podOf(owner);
         warnings.addAll(injector.guard(pod, settings.guardImage(), settings.guard().architectures(), images, siblings));
+        AgentResources.sharedLimitWarning(pod.getSpec()).ifPresent(warnings::add);
         if (changed && owner.replicas() > 0) {
             PodTrial trial = new PodTrial(api, owner,
                     before.isPresent() ? owners.livePod(before.get()) : Optional.empty());

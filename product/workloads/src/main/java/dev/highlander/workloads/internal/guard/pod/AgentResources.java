@@ -1,11 +1,14 @@
 package dev.highlander.workloads.internal.guard.pod;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.resources.ResourceAmounts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class AgentResources {
     private static final String CPU = "cpu";
     private static final String MEMORY = "memory";
+    private static final Quantity MEMORY_LIMIT = new Quantity("128Mi");
 
     private AgentResources() {}
 
@@ -31,7 +35,7 @@ public final class AgentResources {
         }
         List<ResourceRequirements> own = Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
                 .map(Container::getResources).map(given -> new ResourceRequirementsBuilder(given).build()).toList();
-        Quantity memoryLimit = new Quantity(withStore ? "256Mi" : "128Mi");
+        Quantity memoryLimit = withStore ? new Quantity("256Mi") : MEMORY_LIMIT;
         ResourceRequirementsBuilder agent = new ResourceRequirementsBuilder().addToLimits(MEMORY, memoryLimit);
         if (own.stream().allMatch(given -> isGuaranteed(given, CPU) && isGuaranteed(given, MEMORY))) {
             return agent.addToLimits(CPU, new Quantity("100m")).addToRequests(CPU, new Quantity("100m"))
@@ -43,6 +47,31 @@ public final class AgentResources {
         }
         return agent.addToRequests(CPU, new Quantity("50m"))
                 .addToRequests(MEMORY, new Quantity(withStore ? "128Mi" : "64Mi")).build();
+    }
+
+    /** For a guarded pod with a memory limit of its own, unless the limits of its containers show that the agent has room. */
+    public static Optional<String> sharedLimitWarning(PodSpec guarded) {
+        Quantity limit = memoryLimit(guarded.getResources());
+        if (limit == null) {
+            return Optional.empty();
+        }
+        BigDecimal left = limit.getNumericalAmount();
+        for (Container container : PodContainers.all(guarded).toList()) {
+            if (!GuardTemplate.OWN_CONTAINERS.contains(container.getName())) {
+                left = left.subtract(
+                        requireNonNullElse(memoryLimit(container.getResources()), limit).getNumericalAmount());
+            }
+        }
+        if (left.compareTo(MEMORY_LIMIT.getNumericalAmount()) >= 0) {
+            return Optional.empty();
+        }
+        return Optional.of("the guard's agent shares the pod's memory limit of " + limit
+                + " (spec.resources.limits.memory), so a program that nearly fills it is OOMKilled; set it "
+                + MEMORY_LIMIT + " above the sum of the containers' memory limits, and give each container one");
+    }
+
+    private static @Nullable Quantity memoryLimit(@Nullable ResourceRequirements resources) {
+        return resources == null ? null : resources.getLimits().get(MEMORY);
     }
 
     /** The defaults with the amounts that are given. A default gives way where it would put a request above its limit. */
