@@ -16,6 +16,7 @@ import dev.highlander.workloads.internal.guard.failover.GuardObserver;
 import dev.highlander.workloads.internal.guard.failover.Holds;
 import dev.highlander.workloads.internal.guard.failover.MarkerCleaner;
 import dev.highlander.workloads.internal.guard.failover.OutageRecorder;
+import dev.highlander.workloads.internal.guard.failover.RemovalTrial;
 import dev.highlander.workloads.internal.guard.failover.StorageReader;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.label.LabelReconciler;
@@ -74,9 +75,13 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         context.heartbeats, leader.memory(), context.clock, context.time),
                 context.guards,
                 new GuardExecutor(leader.api(), leader.events(), placement,
-                        new OutageRecorder(leader.api()::patchPod, leader.memory()), cache, holds),
+                        new OutageRecorder(leader.api()::patchPod, leader.memory()),
+                        new RemovalTrial(leader.api()::dryRunForceDelete, leader.api()::patchPod, leader.memory(),
+                                context.time),
+                        cache, holds),
                 new GuardEvents(leader.events(), context.listener, leader.memory()), requeue,
-                new MarkerCleaner(leader.reader(), leader.api(), holds, context.clock), authority, context.settings.workers(),
+                new MarkerCleaner(leader.reader(), leader.api(), holds, context.clock), authority,
+                context.settings.workers(),
                 context.time);
         Consumer<WorkloadKey> forget = key -> {
             failovers.forget(key);

@@ -181,6 +181,7 @@ public final class FailoverController implements AutoCloseable {
                     handoff.stored, executor.api().epoch());
         }
         executor.outages().record(snapshot);
+        executor.trial().run(snapshot);
         if (state.rejection.isPresent()) {
             return Outcome.again(RETRY);
         }

@@ -11,6 +11,7 @@ import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.guard.failover.lease.Protection;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.pod.Durations;
+import dev.highlander.workloads.internal.guard.pod.ForcedDeletion;
 import dev.highlander.workloads.internal.guard.pod.InitFailures;
 import dev.highlander.workloads.internal.pipeline.apply.EventRecorder;
 import dev.highlander.workloads.internal.pipeline.cache.WorkloadMemory;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Records the changes of a workload's Leases as events and metrics. One for each term; thread-safe for different workloads. */
 public final class GuardEvents {
@@ -31,7 +33,7 @@ public final class GuardEvents {
     private final WorkloadListener listener;
     private final Map<WorkloadKey, Map<String, Reported>> reported;
     private final Map<WorkloadKey, String> blocks;
-    private final Map<WorkloadKey, List<String>> initFailures;
+    private final Map<WorkloadKey, List<String>> limits;
     /** The attachments to lost nodes that a pod has waited for, by their names. */
     private final Map<WorkloadKey, Map<String, Awaited>> awaited;
 
@@ -47,7 +49,7 @@ public final class GuardEvents {
         this.listener = listener;
         this.reported = memory.newMap();
         this.blocks = memory.newMap();
-        this.initFailures = memory.newMap();
+        this.limits = memory.newMap();
         this.awaited = memory.newMap();
     }
 
@@ -76,7 +78,7 @@ public final class GuardEvents {
         }
         reportDetaches(snapshot, subject);
         if (snapshot.target().injected().isPresent()) {
-            reportInitFailures(snapshot.target().pods(), subject);
+            reportLimits(snapshot.target().pods(), subject);
         }
         if (blocked.isEmpty()) {
             blocks.remove(subject.key());
@@ -86,11 +88,12 @@ public final class GuardEvents {
     }
 
     /** A declared workload gets this event when the warning enters its stored status, which an injected one does not have. */
-    private void reportInitFailures(List<Pod> pods, EventSubject subject) {
-        List<String> warnings = InitFailures.warnings(pods);
+    private void reportLimits(List<Pod> pods, EventSubject subject) {
+        List<String> warnings = Stream
+                .concat(InitFailures.warnings(pods).stream(), ForcedDeletion.warnings(pods).stream()).toList();
         if (warnings.isEmpty()) {
-            initFailures.remove(subject.key());
-        } else if (!warnings.equals(initFailures.put(subject.key(), warnings))) {
+            limits.remove(subject.key());
+        } else if (!warnings.equals(limits.put(subject.key(), warnings))) {
             events.warning(subject, Reason.GuardLimited, String.join(". ", warnings));
         }
     }

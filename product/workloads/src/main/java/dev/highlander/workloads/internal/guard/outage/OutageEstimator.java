@@ -8,6 +8,7 @@ import dev.highlander.workloads.internal.guard.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Kind;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Rest;
+import dev.highlander.workloads.internal.guard.pod.ForcedDeletion;
 import dev.highlander.workloads.internal.guard.pod.GatedProbes;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.pod.OrdinalOrder;
@@ -99,6 +100,8 @@ public final class OutageEstimator {
         }
         facts.blockingOrdinal().ifPresent(lower -> parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true,
                 "the StatefulSet creates no pod until " + lower + " is ready", OrdinalOrder.REMEDY)));
+        ForcedDeletion.obstacle(facts.holder()).ifPresent(obstacle -> parts
+                .add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true, obstacle, ForcedDeletion.REMEDY)));
         List<String> writers = UnguardedWriters.of(facts.holder());
         if (!writers.isEmpty()) {
             parts.add(new OutagePart(Kind.REPLACEMENT, eviction(facts), true,

@@ -9,6 +9,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.guard.pod.AgentResources;
+import dev.highlander.workloads.internal.guard.pod.ForcedDeletion;
 import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.InitFailures;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
@@ -129,7 +130,9 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
             warnings.add(UnguardedWriters.warning(writers));
         }
         warnings.addAll(InitFailures.warnings(pods));
-        templates.stream().flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream()).distinct()
+        warnings.addAll(ForcedDeletion.warnings(pods));
+        templates.stream().flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream())
+                .distinct()
                 .forEach(warnings::add);
         List<String> unguarded = collectNames(templates, PodContainers::unguarded);
         List<String> guarded = without(collectNames(templates, PodContainers::guarded), unguarded);
