@@ -101,8 +101,18 @@ class StatusTest {
     }
 
     @Test
-    void anEvictionForStorageIsNoCompletionEvenIfItsEventComesLate() {
+    void aProcessThatExceedsItsOwnStorageLimitHasFailed() {
         cluster.evictForStorage(startProcess("maxRestarts: 0"));
+        cluster.until("it has failed", () -> cluster.status("p").phase() == Phase.Failed);
+        assertThat(cluster.status("p").lastError()).contains("exceeds the limit");
+        assertThat(cluster.kubelet.started("p")).hasSize(1);
+    }
+
+    @Test
+    void anEvictionForStorageIsNoCompletionEvenIfItsEventComesLate() {
+        Pod first = startProcess("maxRestarts: 0");
+        cluster.warn(first, "Evicted", "The node was low on resource: ephemeral-storage");
+        cluster.kubelet.stopQuietly(first);
         cluster.until("it runs again",
                 () -> cluster.kubelet.started("p").size() == 2 && cluster.status("p").phase() == Phase.Running);
 
@@ -110,7 +120,7 @@ class StatusTest {
         cluster.kubelet.stopQuietly(pod);
         cluster.until("it seems to have completed", () -> cluster.status("p").phase() == Phase.Completed);
         cluster.warn(pod, "Evicted", "Pod ephemeral local storage usage exceeds the total limit");
-        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 3);
+        cluster.until("it has failed", () -> cluster.status("p").phase() == Phase.Failed);
     }
 
     @Test

@@ -19,11 +19,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The part of {@link Attempts} that tells whether an attempt was ended from outside, and by what. */
 public final class Interruptions {
     private static final Set<String> EVICTIONS = Set.of("Evicted", "Preempting", "Terminated", "Shutdown",
             "NodeShutdown", "NodeLost");
+    /** How a kubelet and the embedded node begin the message of an eviction for a pod's own limit. Only some nodes leave out DisruptionTarget for it. */
+    private static final Pattern OWN_LIMIT = Pattern.compile("Usage of EmptyDir volume .*exceeds the limit"
+            + "|Pod ephemeral local storage usage exceeds the total limit"
+            + "|Container \\S+ exceeded its local ephemeral storage limit");
     /** These conditions only announce a deletion, and are also set on pods that have ended. */
     private static final Set<String> BEFORE_DELETION = Set.of("EvictionByEvictionAPI", "DeletionByTaintManager",
             "DeletionByPodGC", "PreemptionByScheduler");
@@ -51,7 +56,8 @@ public final class Interruptions {
 
     /** Whether a pod is being evicted, preempted or shut down with its node. */
     public static boolean isDisrupted(Pod pod) {
-        return pod.getStatus() != null && (byNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
+        return pod.getStatus() != null && !exceededOwnLimit(pod)
+                && (byNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
     }
 
     /** Whether a pod was ready until its node stopped responding. */
@@ -86,6 +92,10 @@ public final class Interruptions {
             return attempt.with(RunResult.TimedOut, Cause.Deadline,
                     "DeadlineExceeded" + Attempts.detail(pod.getStatus().getMessage()));
         }
+        if (exceededOwnLimit(pod)) {
+            return attempt.with(RunResult.Failed, Cause.Evicted,
+                    "it was evicted for its own limit" + Attempts.detail(pod.getStatus().getMessage()));
+        }
         return byNode(pod).map(why -> attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + why))
                 .or(() -> deletedAt(pod)
                         .filter(time -> isUnprovenSuccess(attempt, pod) || !endedBefore(attempt, pod, time))
@@ -106,6 +116,13 @@ public final class Interruptions {
                 "its pod was deleted"
                         + condition(pod, "DisruptionTarget").map(why -> Attempts.detail(why.getReason())).orElse("")
                         + startProblem);
+    }
+
+    /** The program is the cause, and would do the same on any node. */
+    private static boolean exceededOwnLimit(Pod pod) {
+        PodStatus status = pod.getStatus();
+        return PodEvents.EVICTED.equals(status.getReason())
+                && OWN_LIMIT.matcher(String.valueOf(status.getMessage())).lookingAt();
     }
 
     private static Optional<String> byNode(Pod pod) {

@@ -48,6 +48,26 @@ class OutcomesTest {
         assertThat(Attempts.of(pod, Optional.of(JOB))).map(Attempt::result).containsExactly(result);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Usage of EmptyDir volume "tmp" exceeds the limit "1Mi".                         | Failed
+            Pod ephemeral local storage usage exceeds the total limit of containers 10Mi.   | Failed
+            Container main exceeded its local ephemeral storage limit "10Mi".               | Failed
+            The node was low on resource: ephemeral-storage. Container main was using 30Mi. | Interrupted
+            """)
+    void anEvictionForThePodsOwnLimitIsAFailureWithOrWithoutDisruptionTarget(String message, RunResult result) {
+        Pod plain = exited("a", 10, 137, 20).editStatus().withReason("Evicted").withMessage(message).endStatus()
+                .build();
+        Pod marked = new PodBuilder(plain).editStatus().addNewCondition().withType("DisruptionTarget")
+                .withStatus("True")
+                .withReason("TerminationByKubelet").endCondition().endStatus().build();
+
+        for (Pod pod : List.of(plain, marked)) {
+            assertThat(Attempts.current(pod)).map(Attempt::result).contains(result);
+            assertThat(new PodFacts(pod).interrupted()).isEqualTo(result == RunResult.Interrupted);
+        }
+    }
+
     @Test
     void aContainerThatRestartsInPlaceAfterAShutdownWasInterrupted() {
         Pod pod = exited("a", 10, 143, 20).build();
