@@ -39,7 +39,8 @@ record FencingCheck(KubernetesClient client, String namespace, String tenant) im
             if (!isRefused(() -> client.resource(stale).dryRun().create())) {
                 problems.add(Finding.warn(
                         "the fence policy is not in force: an old leader's late creation would be accepted",
-                        "sed 's/namespace: default/namespace: " + namespace
+                        "if the policy exists, as after an uninstall and a new install, restart the API servers; otherwise run "
+                                + "sed 's/namespace: default/namespace: " + namespace
                                 + "/' deploy/fencing/fence-policy.yaml | kubectl apply -f -"));
             }
             return Finding.orOk(problems, "writes below epoch " + epoch + " are refused");
