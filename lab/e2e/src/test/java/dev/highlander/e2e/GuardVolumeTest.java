@@ -64,8 +64,9 @@ class GuardVolumeTest {
             assertThat(cluster.kubectl(
                     "get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
                     .isEqualTo(LOST + " " + LOST);
-            await("the driver's finalizer is respected").during(Duration.ofSeconds(5))
-                    .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty());
+            await("the driver's finalizer is respected, and the new pod waits").during(Duration.ofSeconds(5))
+                    .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty()
+                            && pod("fenced").orElseThrow().getSpec().getNodeName() == null);
             removeFinalizer(attachment("fenced", LOST).orElseThrow());
             await("the volume is attached to the new node").atMost(Duration.ofSeconds(30))
                     .until(() -> attachment("fenced", Cluster.NODE).isPresent());
@@ -117,10 +118,10 @@ class GuardVolumeTest {
     private void expire(List<String> workloads, Runnable meanwhile) {
         meanwhile.run();
         workloads.forEach(this::holdLeaseOnce);
-        await("the leases expire, and the pods move").until(() -> {
+        await("the leases expire, and the pods are replaced").until(() -> {
             meanwhile.run();
             return workloads.stream().allMatch(
-                    name -> pod(name).filter(pod -> Cluster.NODE.equals(pod.getSpec().getNodeName())).isPresent());
+                    name -> pod(name).filter(pod -> !LOST.equals(pod.getSpec().getNodeName())).isPresent());
         });
     }
 

@@ -56,7 +56,7 @@ class HeldSuccessorTest {
     private static final String SPEC = "image: db, command: [run], args: [db], guard: {leaseDuration: 1h}, template: {spec:"
             + " {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}], containers: [{name: main}]}}, ";
 
-    private enum Shape {
+    enum Shape {
         PROCESS, SERVICE, PERSISTENT, CRON_JOB, INJECTED_DEPLOYMENT, INJECTED_STATEFUL_SET, INJECTED_JOB
     }
 
@@ -128,6 +128,14 @@ class HeldSuccessorTest {
     }
 
     @Test
+    void aRunThatIsHeldBackShowsAsAFailover() throws IOException {
+        loseNode(start(Shape.INJECTED_JOB));
+        until("the move begins", () -> !isInUse());
+        until("the report has the phase", () -> cluster.leader().injectedReports().stream()
+                .anyMatch(report -> "VolumeMoving".equals(report.details().get("failoverPhase"))));
+    }
+
+    @Test
     void underAFullQuotaTheDiskOfAListedDriverWaitsAndTheStatusSaysWhy() throws IOException {
         Pod lost = start(Shape.INJECTED_STATEFUL_SET);
         cluster.limit("pods", 1);
@@ -168,6 +176,22 @@ class HeldSuccessorTest {
         cluster.client.resource(holds().getFirst()).delete();
         cluster.pass(Duration.ofSeconds(3));
         until("it is back", () -> !holds().isEmpty());
+    }
+
+    @Test
+    void aHoldThatItsKubeletHasRejectedIsPlacedAgainAndReleasesNoPod() throws IOException {
+        loseNode(start(Shape.INJECTED_STATEFUL_SET));
+        until("the successor waits", () -> !isInUse() && pods().stream().anyMatch(NodeFit::isUnschedulable));
+        String waiting = pods().getFirst().getMetadata().getUid();
+        Pod rejected = holds().getFirst();
+
+        cluster.client.resource(rejected).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
+                json("{'status': {'phase': 'Failed', 'reason': 'NodeShutdown'}}"));
+
+        until("it is back", () -> holds().stream()
+                .anyMatch(hold -> !hold.getMetadata().getUid().equals(rejected.getMetadata().getUid())));
+        assertHeldFor(Duration.ofSeconds(10));
+        assertThat(pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(waiting);
     }
 
     @ParameterizedTest

@@ -81,8 +81,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         cache, holds),
                 new GuardEvents(leader.events(), context.listener, leader.memory()), requeue,
                 new MarkerCleaner(leader.reader(), leader.api(), holds, context.clock), authority,
-                context.settings.workers(),
-                context.time);
+                context.settings.workers(), context.time);
         Consumer<WorkloadKey> forget = key -> {
             failovers.forget(key);
             context.memory.forget(key);

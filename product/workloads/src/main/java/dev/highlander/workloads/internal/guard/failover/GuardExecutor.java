@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the actions of a {@link GuardPlan}, each through the {@link ApiWriter}. */
 public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement placement, OutageRecorder outages,
-        RemovalTrial trial,
-        ClusterCache cache, Holds holds) {
+        RemovalTrial trial, ClusterCache cache, Holds holds) {
     private static final Logger log = LoggerFactory.getLogger(GuardExecutor.class);
 
     /** Applies the actions in order. One that is rejected for good does not hold up the others; the first such rejection is returned. */

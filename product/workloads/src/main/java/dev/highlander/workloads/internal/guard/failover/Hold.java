@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
@@ -73,6 +74,11 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
 
     static boolean isMarker(Pod pod) {
         return LABEL_VALUE.equals(pod.getMetadata().getLabels().get(InjectedMarks.LOST_NODE));
+    }
+
+    /** Whether a pod is a marker that has ended, which the scheduler ignores. */
+    static boolean hasLapsed(Pod pod) {
+        return isMarker(pod) && new PodFacts(pod).ended();
     }
 
     static List<CsiVolume> disksOf(Pod marker) {

@@ -16,7 +16,6 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Fault;
-import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Node;
@@ -82,8 +81,8 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         boolean hasWorkload = InjectedWorkload
                 .keyOf(marker.getMetadata().getNamespace(), new MarkedObject(marker).annotation(InjectedMarks.LEASE))
                 .filter(exists).isPresent();
-        if (hasWorkload && !new PodFacts(marker).ended()
-                && Hold.disksOf(marker).stream().anyMatch(disk -> detach.lasts(disk, false, node, age))) {
+        // A marker that its kubelet has rejected stays too, because its release would have the waiting pods scheduled at once.
+        if (hasWorkload && Hold.disksOf(marker).stream().anyMatch(disk -> detach.lasts(disk, false, node, age))) {
             return Outcome.again(age.compareTo(HANGS_AFTER) < 0 ? Timings.UNMOUNT_POLL : ClusterCache.FRESH);
         }
         release(marker);
@@ -103,12 +102,18 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         }
         try {
             // A full quota rejects even a pod that exists.
-            if (reader.json(ObjectName.of(hold.marker()).path()).isEmpty()) {
-                writer.createIfAbsent(new PodBuilder(hold.marker()).editMetadata()
-                        .withOwnerReferences(installation().stream().toList()).endMetadata().build(), false);
-                log.info("holding new pods back until the detach pod=\"{}\" node={}", ObjectName.of(hold.marker()),
-                        hold.node());
+            Pod existing = reader.client().resource(hold.marker()).get();
+            if (existing != null) {
+                if (!Hold.hasLapsed(existing)) {
+                    return Optional.empty();
+                }
+                writer.forceDeleteGuarded(existing);
             }
+            writer.createIfAbsent(new PodBuilder(hold.marker()).editMetadata()
+                    .withOwnerReferences(installation().stream().toList()).endMetadata().build(), false);
+            detach.cache().invalidate();
+            log.info("holding new pods back until the detach pod=\"{}\" node={}", ObjectName.of(hold.marker()),
+                    hold.node());
             return Optional.empty();
         } catch (KubernetesClientException e) {
             return Optional.of(ApiErrors.message(e));

@@ -66,7 +66,7 @@ final class VolumeMoves {
         return plan;
     }
 
-    /** The hold is usually there since the lost pod's removal. It is missing if somebody else has removed that pod, or the marker. */
+    /** The hold is usually there since the lost pod's removal. It is missing if somebody else has removed that pod, or the marker has gone or ended. */
     private static GuardPlan underHold(GuardSnapshot snapshot, Pod waiting, GuardPlan plan) {
         for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(waiting)) {
             if (attachment.holdsBack() && attachment.nodeLost()) {

@@ -135,7 +135,8 @@ final class VolumeReader {
         if (!inUse && read.isPresent() && read.get().isEmpty()) {
             return Optional.empty();
         }
-        Set<String> podNames = cache.podsOn(node.name()).stream().map(pod -> pod.getMetadata().getName())
+        Set<String> podNames = cache.podsOn(node.name()).stream().filter(pod -> !Hold.hasLapsed(pod))
+                .map(pod -> pod.getMetadata().getName())
                 .collect(Collectors.toSet());
         boolean lost = !node.isReady() || heartbeats.isOverdue(node.name());
         // A new leader needs some seconds to find a node lost, and so does any leader after a short lease.

@@ -38,7 +38,7 @@ public record VolumeClassifier(boolean moveVolumes, List<String> fencingDrivers)
         Optional<String> notExclusive = whyNotExclusive(volume);
         if (notExclusive.isEmpty()) {
             return new ClassifiedVolume(volume, VolumeClass.EXCLUSIVE,
-                    "driver " + volume.csi().orElseThrow().driver() + " attaches it to one node at a time",
+                    "driver " + volume.csi().orElseThrow().driver() + " cuts a node off when it detaches it",
                     move(volume));
         }
         Optional<String> harmless = whyHarmless(volume);

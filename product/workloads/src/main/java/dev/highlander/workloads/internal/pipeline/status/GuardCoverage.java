@@ -132,8 +132,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         warnings.addAll(InitFailures.warnings(pods));
         warnings.addAll(ForcedDeletion.warnings(pods));
         templates.stream().flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream())
-                .distinct()
-                .forEach(warnings::add);
+                .distinct().forEach(warnings::add);
         List<String> unguarded = collectNames(templates, PodContainers::unguarded);
         List<String> guarded = without(collectNames(templates, PodContainers::guarded), unguarded);
         List<String> passive = without(collectNames(templates, PodContainers::passive), unguarded);

@@ -105,9 +105,11 @@ public final class GuardReports {
         for (ObservedLease lease : snapshot.leases()) {
             LeaseView view = lease.view();
             FailoverPhase phase = FailoverPhase.of(snapshot, lease);
-            // Neither a first start nor the next run of a cron job is a failover.
-            boolean hadHolder = view.holder().isPresent() || (view.isVacated()
-                    && (snapshot.target().key().kind() != WorkloadKind.CRON_JOB || phase == FailoverPhase.Expired));
+            // Neither a first start nor the next run of a cron job is a failover, unless that run waits for a lost node's disk.
+            boolean afterLoss = phase == FailoverPhase.Expired
+                    || lease.pods().stream().anyMatch(snapshot.volumes()::holdBack);
+            boolean hadHolder = view.holder().isPresent()
+                    || (view.isVacated() && (snapshot.target().key().kind() != WorkloadKind.CRON_JOB || afterLoss));
             if (phase == FailoverPhase.Held || !hadHolder) {
                 continue;
             }

@@ -39,7 +39,7 @@ public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachme
      * @param inUse whether that status has it in {@code volumesInUse}
      * @param object empty if it is gone, or the controller may not read it
      * @param users the pods on that node that use the volume under any claim
-     * @param podNames those of all pods on that node, the markers among them
+     * @param podNames those of all pods on that node, the markers among them, except holds that have ended
      * @param holdsBack whether the waiting pod must not be scheduled yet
      */
     public record Attachment(ClassifiedVolume volume, NodeView node, boolean nodeLost, CsiVolume entry, boolean inUse,
