@@ -1,7 +1,10 @@
 # What CSI drivers do when a node is lost. The controller, the CLI, the chart's admission policy and docs/reference/storage-drivers.md use this file.
 # Edit the one in product/workloads, and run scripts/generate.
 #
-#   exclusive      no write of the old node can land once another node has attached the disk. Other drivers count only if guard.fencingDrivers lists them
+#   exclusive      no write of the old node can land once the detach has succeeded. Other drivers count only if guard.fencingDrivers lists them
+#   refusesSecond  an attach fails while another node has the disk. Kubernetes asks for one after a failed detach, so the disk of any other driver
+#                  moves only while the controller holds the next pod back
+#   attachesTwiceIf the exceptions to that, written like unfencedIf
 #   seconds        the least and the most that the driver's detach and attach are expected to take; left out if no figure was found
 #   unfencedIf     regular expressions by volume attribute, or for the volumeHandle, in any letter case. A match overrides guard.fencingDrivers too
 #   heldWhileAlive the volume cannot leave a node that still reaches its storage
@@ -10,6 +13,7 @@ drivers:
   - name: ebs.csi.aws.com
     storage: AWS EBS
     exclusive: true
+    refusesSecond: true
     seconds: [15, 60]
     unfencedIf: {volumeHandle: "local-ebs://.*"}
     note: The detach is not forced, so it can hang while the instance hangs or shuts down.
@@ -18,13 +22,16 @@ drivers:
   - name: pd.csi.storage.gke.io
     storage: GCE Persistent Disk
     exclusive: true
+    refusesSecond: true
     unfencedIf: {data-cache-mode: writeback}
+    attachesTwiceIf: {force-attach: "true"}
     note: The detach can fail when the whole zone is lost.
     evidence: read
     source: kubernetes-sigs/gcp-compute-persistent-disk-csi-driver@b560165c pkg/gce-pd-csi-driver/controller.go
   - name: disk.csi.azure.com
     storage: Azure Disk
     exclusive: true
+    refusesSecond: true
     seconds: [30, 120]
     unfencedIf: {maxShares: "(?!1$).+", cachingMode: ReadWrite}
     note: A detach that hangs is forced after four to ten minutes.
@@ -33,12 +40,13 @@ drivers:
   - name: cinder.csi.openstack.org
     storage: OpenStack Cinder
     exclusive: true
-    note: The detach is not forced, so it fails while the instance hangs or its hypervisor is down.
+    note: The detach is not forced, so it fails while the instance hangs or its hypervisor is down. A PersistentVolume does not show whether its volume type allows multi-attach.
     evidence: read
     source: kubernetes/cloud-provider-openstack@c453fb7c pkg/csi/cinder/openstack/openstack_volumes.go
   - name: csi.vsphere.vmware.com
     storage: vSphere block volume
     exclusive: true
+    refusesSecond: true
     unfencedIf: {volumeHandle: "file:.*"}
     note: If the ESXi host is down, the disk stays until the virtual machine has been restarted.
     evidence: read
@@ -46,12 +54,14 @@ drivers:
   - name: csi.hetzner.cloud
     storage: Hetzner Cloud Volume
     exclusive: true
+    refusesSecond: true
     note: An attach was reported to take 3 s. The detach fails while the server is locked.
     evidence: read
     source: hetznercloud/csi-driver@53ead0b2 internal/volsrv/volume.go
   - name: dobs.csi.digitalocean.com
     storage: DigitalOcean Volume
     exclusive: true
+    refusesSecond: true
     note: The detach fails while the droplet has a pending action.
     evidence: read
     source: digitalocean/csi-digitalocean@0711283d driver/controller.go
@@ -64,7 +74,7 @@ drivers:
   - name: csi.proxmox.sinextra.dev
     storage: Proxmox VE
     unfencedIf: {replicate: "true"}
-    note: A deleted Node can count as detached, and the attach checks no other machine.
+    note: The detach fails while the host is down, a deleted Node can count as detached, and the attach checks no other machine.
     evidence: read
     source: sergelogvinov/proxmox-csi-plugin@a7c58ec6 pkg/csi/controller.go
   - name: linstor.csi.linbit.com

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 6f86153a963e2c55ec54b1037a13b61a0e4a6c475f7505e3cf25e7e45afff8af
+# f38a707948242e471bc2c9b977a97399255eb9e4b97c641386f096bc28d85861
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -246,6 +246,14 @@ rules:
   - ""
   resources:
   - persistentvolumeclaims
+  verbs:
+  - get
+- apiGroups:
+  - rbac.authorization.k8s.io
+  resourceNames:
+  - k8-highlander:k8-highlander:read
+  resources:
+  - clusterroles
   verbs:
   - get
 - apiGroups:
@@ -601,10 +609,12 @@ spec:
     type: RollingUpdate
   template:
     metadata:
+      annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
+        highlander.plexobject.io/cluster-role: k8-highlander:k8-highlander:read
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
-        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
         highlander.plexobject.io/controls: default
     spec:
       affinity:

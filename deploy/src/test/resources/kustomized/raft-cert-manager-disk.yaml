@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 6f86153a963e2c55ec54b1037a13b61a0e4a6c475f7505e3cf25e7e45afff8af
+# f38a707948242e471bc2c9b977a97399255eb9e4b97c641386f096bc28d85861
 apiVersion: v1
 kind: Namespace
 metadata:

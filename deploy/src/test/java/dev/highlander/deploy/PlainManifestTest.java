@@ -25,7 +25,7 @@ class PlainManifestTest {
     /** What only Helm has a use for. */
     private static final Pattern OF_HELM = Pattern.compile(
             "# Source: .*| +(helm.sh/chart|app.kubernetes.io/managed-by|app.kubernetes.io/version|checksum/settings): .*"
-                    + "| +# Workloads are reloaded at run time.*| +annotations:|\\s*");
+                    + "| +# Workloads are reloaded at run time.*|\\s*");
 
     @Test
     void plainManifestMatchesRenderedChart() throws Exception {

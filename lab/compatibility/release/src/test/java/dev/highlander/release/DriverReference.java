@@ -11,7 +11,8 @@ final class DriverReference {
 
     static Markdown page() {
         return new Markdown().table(List.of("storage", "driver", "class", "detach and attach", "always unfenced with",
-                "second node", "note", "evidence and source"), StorageDriver.CATALOGUE.stream().map(DriverReference::row).toList());
+                "second node", "note", "evidence and source"),
+                StorageDriver.CATALOGUE.stream().map(DriverReference::row).toList());
     }
 
     private static List<String> row(StorageDriver driver) {
@@ -26,12 +27,15 @@ final class DriverReference {
 
     private static String secondNode(StorageDriver driver) {
         if (!driver.refusesSecond()) {
-            return "may be attached";
+            return "not known to be refused";
         }
-        return driver.attachesTwiceIf().isEmpty() ? "refused" : "refused, except with " + rules(driver.attachesTwiceIf());
+        return driver.attachesTwiceIf().isEmpty()
+                ? "refused"
+                : "refused, except with " + rules(driver.attachesTwiceIf());
     }
 
     private static String rules(Map<String, String> byAttribute) {
-        return Markdown.codes(byAttribute.entrySet().stream().map(rule -> rule.getKey() + "=" + rule.getValue()).toList());
+        return Markdown
+                .codes(byAttribute.entrySet().stream().map(rule -> rule.getKey() + "=" + rule.getValue()).toList());
     }
 }
