@@ -200,9 +200,9 @@ class ArchitectureTest {
         String planners = failover + ".(GuardPlanner|GuardPlan|GuardAction|LostPods|VolumeMoves|HolderEvidence)"
                 + nested;
         String readers = ".*[.](GuardObserver|ClusterCache|ClusterReads|(Node|Volume|Storage)Reader|NodeHeartbeats"
-                + "|LeaseFollower|WatchedLeases|GuardEvents)" + nested;
-        String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness)"
-                + nested;
+                + "|LeaseFollower|WatchedLeases|GuardEvents|DetachWait)" + nested;
+        String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness"
+                + "|Holds|RemovalTrial)" + nested;
         noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(readers + "|" + writers).should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..",

@@ -1,9 +1,9 @@
 package dev.highlander.e2e;
 
+import static dev.highlander.e2e.Cluster.await;
 import static dev.highlander.e2e.DiskCluster.FAULTY_NODE;
 import static dev.highlander.e2e.DiskCluster.SAFE_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.e2e.csi.Disk;
 import dev.highlander.e2e.csi.Mode;
@@ -58,7 +58,8 @@ class FailedDetachTest {
             disks.fault("cut");
             System.out.println(writer.awaitWarning("DetachPending", Mode.DETACH_ERROR));
             await("the disk is attached to the old node alone").during(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThat(disk.events()).extracting(Disk.Event::node).containsOnly(FAULTY_NODE));
+                    .untilAsserted(
+                            () -> assertThat(disk.events()).extracting(Disk.Event::node).containsOnly(FAULTY_NODE));
         } finally {
             disk.setBusy(false);
         }
