@@ -160,6 +160,16 @@ class HeldSuccessorTest {
         until("the move begins", () -> !isInUse());
     }
 
+    @ParameterizedTest
+    @CsvSource({LISTED + ", system-cluster-critical", "ebs.csi.aws.com,"})
+    void aHoldThatAloneProtectsTheDiskIsCriticalSoThatAFullKubeletAdmitsIt(String driver, String priorityClass)
+            throws IOException {
+        disk = new CsiVolume(driver, "vol-1");
+        loseNode(start(Shape.INJECTED_STATEFUL_SET));
+        until("the move begins", () -> !isInUse());
+        assertThat(holds()).extracting(hold -> hold.getSpec().getPriorityClassName()).containsExactly(priorityClass);
+    }
+
     @Test
     void aGateNeedsNoRoomInAQuota() throws IOException {
         Pod lost = start(Shape.PROCESS);

@@ -34,6 +34,7 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
     private static final String LABEL_VALUE = "hold";
     /** The annotation with the disks' names in a Node's status, one on each line. */
     private static final String DISKS = "highlander.plexobject.io/disks";
+    private static final String CRITICAL = "system-cluster-critical";
     private static final String JOB_LABEL = "job-name";
 
     /**
@@ -53,6 +54,10 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
                 .withTerminationGracePeriodSeconds(0L)
                 // The leader has to remove it itself, to have the waiting pods scheduled at once.
                 .addToTolerations(new Toleration("NoExecute", NodeView.OUT_OF_SERVICE, "Exists", null, null)).build();
+        if (!disks.stream().allMatch(ClassifiedVolume::refusesSecondAttachment)) {
+            // A kubelet that returns full or under pressure rejects any other pod, which would end the hold before the unmount.
+            spec.setPriorityClassName(CRITICAL);
+        }
         PodAffinityTerm term = spec.getAffinity().getPodAntiAffinity()
                 .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
         term.setTopologyKey(TOPOLOGY);
