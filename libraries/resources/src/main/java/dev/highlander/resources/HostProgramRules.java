@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,15 +58,10 @@ final class HostProgramRules {
             boolean unset = origin instanceof Origin.CustomResource
                     ? process.maxRestarts() == Retries.DEFAULT_MAX_RESTARTS
                     : written.member("maxRestarts").isEmpty();
-            return unset
-                    ? new ProcessSpec(process.template(), -1, process.nodeLossPolicy(), process.startAtBoot())
-                    : spec;
+            return unset ? process.with(process.template(), -1) : spec;
         }
         if (spec instanceof CronJobSpec cron && cron.limits().backoffLimit().isEmpty()) {
-            RunLimits limits = cron.limits();
-            return cron.with(cron.template(),
-                    new RunLimits(limits.startingDeadlineSeconds(), limits.activeDeadlineSeconds(), Optional.of(0),
-                            limits.successfulJobsHistoryLimit(), limits.failedJobsHistoryLimit()));
+            return cron.with(cron.template(), cron.limits().withBackoffLimit(0));
         }
         return spec;
     }

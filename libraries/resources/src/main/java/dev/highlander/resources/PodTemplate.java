@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -172,25 +173,50 @@ public record PodTemplate(
     public PodTemplate with(boolean stopped, Map<String, String> more) {
         Map<String, String> together = new TreeMap<>(annotations);
         together.putAll(more);
-        return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
-                together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard, restartOnChange,
-                user, envFile, workingDir, failover, server);
+        return copy(changes -> {
+            changes.suspend = stopped;
+            changes.annotations = together;
+        });
     }
 
     /** Returns a copy without {@code failover}, and therefore without a preferred server and a guard. */
     PodTemplate withoutFailover() {
-        return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
-                annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, Optional.empty(),
-                restartOnChange, user, envFile, workingDir);
+        return copy(changes -> {
+            changes.failover = Optional.empty();
+            changes.server = Optional.empty();
+            changes.guard = Optional.empty();
+        });
     }
 
     /** Returns a copy with another guard, or none. */
     public PodTemplate withGuard(Optional<Guard> other) {
+        return copy(changes -> changes.guard = other);
+    }
+
+    /** The only place that copies a template. An older constructor would compile here too, so SpecCopyTest checks it. */
+    private PodTemplate copy(Consumer<Changes> edit) {
+        Changes changes = new Changes(this);
+        edit.accept(changes);
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
-                annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, other, restartOnChange,
-                user, envFile, workingDir, failover, server);
+                changes.annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod,
+                securityContext, serviceAccountName, imagePullSecrets, tolerations, affinity, changes.suspend, template,
+                changes.guard, restartOnChange, user, envFile, workingDir, changes.failover, changes.server);
+    }
+
+    /** The components in which a copy can differ. */
+    private static final class Changes {
+        Map<String, String> annotations;
+        boolean suspend;
+        Optional<Guard> guard;
+        Optional<Boolean> failover;
+        Optional<String> server;
+
+        Changes(PodTemplate original) {
+            annotations = original.annotations;
+            suspend = original.suspend;
+            guard = original.guard;
+            failover = original.failover;
+            server = original.server;
+        }
     }
 }

@@ -29,4 +29,8 @@ public record ProcessSpec(@Inline PodTemplate template,
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.Never);
     }
+
+    ProcessSpec with(PodTemplate otherTemplate, int otherMaxRestarts) {
+        return new ProcessSpec(otherTemplate, otherMaxRestarts, nodeLossPolicy, startAtBoot);
+    }
 }

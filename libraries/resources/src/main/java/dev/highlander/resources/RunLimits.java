@@ -14,4 +14,9 @@ public record RunLimits(
     /** The limits of a cron job that sets none of these fields. */
     public static final RunLimits DEFAULTS = new RunLimits(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), Optional.empty());
+
+    RunLimits withBackoffLimit(int limit) {
+        return new RunLimits(startingDeadlineSeconds, activeDeadlineSeconds, Optional.of(limit),
+                successfulJobsHistoryLimit, failedJobsHistoryLimit);
+    }
 }

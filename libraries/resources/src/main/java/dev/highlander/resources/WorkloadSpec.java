@@ -18,7 +18,7 @@ public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSp
     /** Returns a copy with another template. */
     default WorkloadSpec with(PodTemplate other) {
         return switch (this) {
-            case ProcessSpec it -> new ProcessSpec(other, it.maxRestarts(), it.nodeLossPolicy(), it.startAtBoot());
+            case ProcessSpec it -> it.with(other, it.maxRestarts());
             case CronJobSpec it -> it.with(other, it.limits());
             case ServiceSpec it -> new ServiceSpec(other, it.replicas(), it.healthCheckPath(), it.healthCheckPort(),
                     it.readinessTimeout(), it.updateStrategy());
