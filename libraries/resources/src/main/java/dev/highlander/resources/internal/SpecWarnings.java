@@ -54,6 +54,7 @@ public final class SpecWarnings {
     public static List<Warning> of(WorkloadSpec spec, Predicate<String> written) {
         SpecWarnings found = new SpecWarnings();
         found.checkPod(spec.template());
+        found.warnings.addAll(CommandWarnings.of(spec.template()));
         switch (spec) {
             case ProcessSpec process -> found.checkProcess(process, written.test("maxRestarts"));
             case CronJobSpec cron -> found.checkCronJob(cron);

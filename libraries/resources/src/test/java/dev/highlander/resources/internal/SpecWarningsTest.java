@@ -61,6 +61,11 @@ class SpecWarningsTest {
             PROCESS    | restartPolicy: OnFailure, maxRestarts: 5             | maxRestarts: `5` has no effect
             PROCESS    | restartPolicy: OnFailure                             |
             PROCESS    | maxRestarts: 0, guard: {standbys: 1}                 | allows only 0 of 1
+            PROCESS    | command: [celery -A shop worker]                     | its only word contains a space
+            PROCESS    | command: [sh, -c, 'celery worker']                   |
+            PROCESS    | env: {PATH: '/venv/bin:$(PATH)'}                     | env.PATH: `$(PATH)` stays as it is
+            PROCESS    | env: {A: '$(B)', B: b}                               | env.A: `$(B)` stays as it is
+            PROCESS    | env: {A: a, B: '$(A) $$(B) $(DB_SERVICE_HOST)'}      |
             CRON_JOB   | schedule: '0 0 31 4 *'                               | never runs
             CRON_JOB   | schedule: '0 0 * * 7'                                |
             CRON_JOB   | schedule: '@daily', restartOnChange: true            | has no effect
