@@ -160,6 +160,8 @@ pid_t tree_parent(pid_t pid);
 uid_t tree_user(pid_t pid);
 // The name of a process, which may be a zombie.
 bool tree_name(pid_t pid, char *name, size_t size);
+// The name of its executable, or else its own. A process that runs a script is named after the script.
+bool tree_program(pid_t pid, char *name, size_t size);
 // Changes the effective user, for a root without CAP_KILL.
 bool tree_become(uid_t user);
 // Like kill, but also reaches another user's process if the gate can become that user.
@@ -187,7 +189,8 @@ void program_release(void);
 enum host_kind { NOT_HOST, HOST_PROCESS, HOST_RUN };
 // Forks. The child returns, with a descriptor that closes when its parent dies. The parent stays above it as a subreaper.
 int host_fork_gate(int signals, int status_file);
-void host_signal_all(int signal);
+// Sends a stop signal down through shells, by the rule of DescendingStop.java. Call it again as processes exit.
+void host_descend(int signal);
 // A run's processes are its command's session and their live descendants. A daemon is none of them.
 void host_begin_run(pid_t command);
 void host_signal_run(int signal);

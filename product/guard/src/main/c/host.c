@@ -11,17 +11,25 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { MAX_SESSIONS = 1024, KILL_INTERVAL = 2 };
+enum { MAX_SESSIONS = 1024, MAX_SIGNALLED = 4096, KILL_INTERVAL = 2 };
 
 static pid_t sessions[MAX_SESSIONS];
 static int session_count;
 static int signal_to_send;
 static bool found;
+
+// The processes that have had their turn in a descending stop. Those that do not fit are killed after the grace period.
+static struct {
+    pid_t pid;
+    bool is_shell;
+} signalled[MAX_SIGNALLED];
+static int signalled_count, round_start;
 
 // Passes signals on to the gate until it has ended. Returns its wait status.
 static int await_gate(pid_t gate, int signals) {
@@ -73,15 +81,6 @@ int host_fork_gate(int signals, int status_file) {
     _exit(exit_code(wait_status));
 }
 
-static void send_signal(pid_t pid) {
-    tree_signal(pid, signal_to_send);
-}
-
-void host_signal_all(int signal) {
-    signal_to_send = signal;
-    tree_visit(send_signal);
-}
-
 void host_begin_run(pid_t command) {
     sessions[session_count++] = command;
 }
@@ -107,7 +106,7 @@ static void note_session(pid_t pid) {
 
 static void signal_if_in_run(pid_t pid) {
     if (belongs_to_run(pid)) {
-        send_signal(pid);
+        tree_signal(pid, signal_to_send);
     }
 }
 
@@ -115,6 +114,52 @@ void host_signal_run(int signal) {
     signal_to_send = signal;
     tree_visit(note_session);
     tree_visit(signal_if_in_run);
+}
+
+static int find_signalled(pid_t pid) {
+    for (int i = 0; i < signalled_count; i++) {
+        if (signalled[i].pid == pid) {
+            return i;
+        }
+    }
+    return -1;
+}
+
+static bool is_shell(const char *program) {
+    static const char *const shells[] = {"sh", "ash", "bash", "busybox", "dash", "ksh", "zsh"};
+    for (size_t i = 0; i < sizeof shells / sizeof shells[0]; i++) {
+        if (strcmp(program, shells[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+// A process's turn comes when it has no parent but the gate, or together with the shell that is its parent.
+static void signal_if_due(pid_t pid) {
+    bool is_run = session_count > 0;
+    if (signalled_count == MAX_SIGNALLED || find_signalled(pid) >= 0 || (is_run && !belongs_to_run(pid))) {
+        return;
+    }
+    pid_t parent = tree_parent(pid);
+    int above = find_signalled(parent);
+    char program[32];
+    if ((parent == getpid() || (above >= round_start && signalled[above].is_shell)) && tree_program(pid, program, sizeof program)) {
+        signalled[signalled_count].pid = pid;
+        signalled[signalled_count++].is_shell = is_shell(program);
+        if (strcmp(program, "tee") != 0) {
+            tree_signal(pid, signal_to_send);
+        }
+    }
+}
+
+void host_descend(int signal) {
+    signal_to_send = signal;
+    round_start = signalled_count;
+    if (session_count > 0) {
+        tree_visit(note_session);
+    }
+    tree_visit(signal_if_due);
 }
 
 static void find_in_run(pid_t pid) {

@@ -83,7 +83,9 @@ static void stop_program(void) {
     if (options.grace > 0) {
         kill_at = earlier(kill_at, now() + options.grace);
     }
-    if (options.host == HOST_RUN) {
+    if (options.host != NOT_HOST && options.stop_signal != SIGTERM) {
+        host_descend(options.stop_signal);
+    } else if (options.host == HOST_RUN) {
         host_signal_run(options.stop_signal);
     } else if (!child_ended && !(stop_signal_sent && options.program.container && is_terminating())) {
         tree_signal(child, options.stop_signal);
@@ -202,6 +204,12 @@ static bool lingers(void) {
     return options.linger > 0;
 }
 
+// Whether processes are left whose turn to get the stop signal comes as their parents exit.
+static bool stop_descends(void) {
+    return options.host != NOT_HOST && status.state == STOPPING
+           && (options.stop_signal != SIGTERM || (options.host == HOST_PROCESS && child_ended));
+}
+
 static void enforce_deadlines(centis time) {
     struct pollfd fuse = {.fd = sources[FUSE].fd, .events = POLLIN};
     if (time >= deadline || may_miss_deadline(time) || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
@@ -234,9 +242,6 @@ static void reap(void) {
             bool interrupted = signalled_at >= 0 || WIFSIGNALED(wait_status);
             if (options.linger > 0) {
                 kill_at = earlier(kill_at, now() + (interrupted ? earlier(options.linger, LINGER_AFTER_SIGNAL) : options.linger));
-            }
-            if (options.host == HOST_PROCESS && is_orderly_stop() && !finished) {
-                host_signal_all(options.stop_signal);
             }
         }
     }
@@ -348,6 +353,9 @@ static void supervise(void) {
         }
         if (finished) {
             return;
+        }
+        if (stop_descends()) {
+            host_descend(options.stop_signal);
         }
         if (time >= tick_at) {
             if (child != 0) {

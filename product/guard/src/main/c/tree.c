@@ -134,6 +134,20 @@ bool tree_name(pid_t pid, char *name, size_t size) {
     return true;
 }
 
+bool tree_program(pid_t pid, char *name, size_t size) {
+    char path[32], target[512];
+    snprintf(path, sizeof path, "%d/exe", pid);
+    ssize_t length = readlinkat(proc, path, target, sizeof target - 1);
+    if (length <= 0) {
+        return tree_name(pid, name, size);
+    }
+    target[length] = '\0';
+    const char *slash = strrchr(target, '/');
+    const char *file = slash == NULL ? target : slash + 1;
+    snprintf(name, size, "%.*s", (int)strcspn(file, " "), file); // without " (deleted)"
+    return true;
+}
+
 bool tree_become(uid_t user) {
     bool changed = user != (uid_t)-1 && seteuid(user) == 0;
     // The change has cleared this, and without it nobody can open /proc/1/fd/1.

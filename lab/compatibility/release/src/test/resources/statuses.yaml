@@ -31,6 +31,7 @@ reasons:
     ClaimNotMounted: ["the process runtime may not mount, so a program runs without its volume at the mount path", "make the program use the variable that the message names, or allow mounts"]
     ClaimReplaced: ["a claim that was never bound is replaced by one with the new storage class or size"]
     ClockSkew: ["the leader's clock is behind the API server's, so no cron run starts until it has caught up", "set the clock, or `highlander step-down`"]
+    CommandPid: ["a condition of a host process's pod, whose message is the PID of its command", "`highlander describe NAME` shows it"]
     ConfigChanged: ["a process is replaced because its ConfigMap has changed"]
     ConfigMapUnreadable: ["`restartOnChange` cannot read a ConfigMap", "grant the [permission](../controller/workloads.md#restarting-when-a-configmap-changes)"]
     CrashLoopBackOff: ["the kubelet delays the restart of a program that keeps failing", "read `highlander logs NAME --previous`"]

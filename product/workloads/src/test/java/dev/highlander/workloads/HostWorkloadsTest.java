@@ -109,6 +109,34 @@ class HostWorkloadsTest {
         assertThat(Attempts.current(pod)).map(Attempt::result).contains(result);
     }
 
+    @Test
+    void aWorkerThatItsNodeHasRecycledEarlyHasNotFailed() {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "restartPolicy: Always")).withNewStatus()
+                .addNewContainerStatus().withName("main").withNewState().withNewTerminated().withExitCode(0)
+                .withReason(HostProgram.RECYCLED).withStartedAt(NOW.toString())
+                .withFinishedAt(NOW.plusSeconds(1).toString()).endTerminated().endState().endContainerStatus()
+                .endStatus().build();
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Succeeded);
+    }
+
+    @Test
+    void aPodThatHasANodeHasNoSchedulingError() {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "args: []")).editSpec().withNodeName("one").endSpec()
+                .withNewStatus().addNewCondition().withType("PodScheduled").withStatus("False")
+                .withMessage("untolerated taint").endCondition().endStatus().build();
+        assertThat(new PodFacts(pod).lastError()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SIGTERM, 4", "SIGQUIT, 1"})
+    void aScriptWithAnotherStopSignalHasNoRunnerToRepeatIt(String signal, int words) {
+        Workload workload = Workloads.of(WorkloadKind.PROCESS, "{name: w, script: {commands: [migrate, work]},"
+                + " template: {spec: {containers: [{name: main, lifecycle: {stopSignal: " + signal + "}}]}}}");
+        Pod pod = (Pod) Renderer.desired(workload, IDENTITY).getFirst().object();
+        new Safeguards("", "", true).applyTo(pod, workload.spec().orElseThrow());
+        assertThat(pod.getSpec().getContainers().getFirst().getCommand()).hasSize(words);
+    }
+
     @ParameterizedTest
     @CsvSource({"user: shop, 24, Create", "user: shop, 25, Miss", "image: host, 25, Create"})
     void aTimeIsMissedWhile25RunsAreActive(String field, int active, String action) {

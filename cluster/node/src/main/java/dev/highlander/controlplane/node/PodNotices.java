@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node;
 
+import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Mount;
@@ -7,10 +8,12 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +27,10 @@ final class PodNotices {
 
     private PodNotices() {}
 
-    static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) {
+    static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) throws IOException {
+        if (HostProgram.hasMode(pod.getSpec(), HostProgram.Mode.PROCESS)) {
+            PodNotice.COMMAND_PID.set(status, commandPid(status, pod, runtime));
+        }
         PodNotice.PROCESSES_REMAIN.set(status,
                 remaining(runtime.remainingProcesses(new PodUid(pod.getMetadata().getUid()))));
         PodNotice.START_HELD.set(status,
@@ -50,6 +56,17 @@ final class PodNotices {
         return hasLimits
                 ? "memoryLimit and cpuLimit are ignored on this server; run `up` as root with writable cgroups, or remove them"
                 : "";
+    }
+
+    private static String commandPid(PodStatus status, Pod pod, ContainerRuntime runtime) throws IOException {
+        for (ContainerStatus main : status.getContainerStatuses()) {
+            if (main.getState().getRunning() != null) {
+                Attempt attempt = new Attempt(new PodUid(pod.getMetadata().getUid()), main.getName(),
+                        main.getRestartCount());
+                return runtime.commandPid(attempt).map(String::valueOf).orElse("");
+            }
+        }
+        return "";
     }
 
     private static String remaining(List<Long> pids) {

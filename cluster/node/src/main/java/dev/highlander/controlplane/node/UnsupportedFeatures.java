@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.Lack;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -32,8 +33,17 @@ final class UnsupportedFeatures {
     private static String describe(Pod pod, ContainerRuntime runtime) {
         List<String> messages = new ArrayList<>(
                 runtime.lacks().stream().filter(lack -> wants(pod, lack)).sorted().map(Lack::meaning).toList());
-        List<String> fields = UnsupportedFields.in(JSON.valueToTree(pod.getSpec()),
-                runtime.runsImages() || runtime.virtual());
+        List<String> fields = new ArrayList<>(UnsupportedFields.in(JSON.valueToTree(pod.getSpec()),
+                runtime.runsImages() || runtime.virtual()));
+        if (runtime.runsHostPrograms()) {
+            List<Container> containers = pod.getSpec().getContainers();
+            for (int i = 0; i < containers.size(); i++) {
+                if (HostProgram.of(pod.getSpec(), containers.get(i)).isPresent()
+                        && HostProgram.stopSignalOf(containers.get(i)).isPresent()) {
+                    fields.remove("spec.containers[" + i + "].lifecycle.stopSignal");
+                }
+            }
+        }
         if (!fields.isEmpty()) {
             messages.add("this node does not implement " + String.join(", ", fields));
         }

@@ -23,14 +23,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param user the name of the account; empty for the node's own
  * @param envFile the path of a file of variables; empty for none
+ * @param stopSignal the container's {@code lifecycle.stopSignal}, which {@link #applyTo} leaves as it is
  */
-public record HostProgram(Mode mode, String user, String envFile) {
+public record HostProgram(Mode mode, String user, String envFile, HostSignal stopSignal) {
     /** Has the value {@code true} on the nodes that can run host programs. */
     public static final String NODE_LABEL = "highlander.plexobject.io/host-programs";
     /** Has the value {@code true} on the nodes that can run a plain process below the guard's gate, which takes root. */
     public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
     /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
     public static final Duration STARTED_AFTER = Duration.ofSeconds(10);
+
+    /** The reason of an exit with 0 before {@link #STARTED_AFTER} that the node takes for the end of a worker's quota. */
+    public static final String RECYCLED = "Recycled";
+    /** The message of an exit with 0 before {@link #STARTED_AFTER} that has left other processes behind. */
+    public static final String WENT_TO_BACKGROUND = "the command exited at its start and left processes in the background, which were killed;"
+            + " keep the program in the foreground, as with `nginx -g 'daemon off;'`";
 
     private static final String MODE = "HIGHLANDER_HOST_MODE";
     private static final String USER = "HIGHLANDER_HOST_USER";
@@ -59,16 +66,30 @@ public record HostProgram(Mode mode, String user, String envFile) {
         }
     }
 
+    /** For a program that is stopped by SIGTERM. */
+    public HostProgram(Mode mode, String user, String envFile) {
+        this(mode, user, envFile, HostSignal.TERM);
+    }
+
     /** The settings of a container; empty for an ordinary one. */
     public static Optional<HostProgram> of(PodSpec pod, Container container) {
         if (isIn(pod)) {
             for (Mode mode : Mode.values()) {
                 if (mode.name().equals(variable(container, MODE))) {
-                    return Optional.of(new HostProgram(mode, variable(container, USER), variable(container, ENV_FILE)));
+                    return Optional.of(new HostProgram(mode, variable(container, USER), variable(container, ENV_FILE),
+                            stopSignalOf(container).orElse(HostSignal.TERM)));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    /** A container's {@code lifecycle.stopSignal}; empty if it has none that can stop a host program. */
+    public static Optional<HostSignal> stopSignalOf(Container container) {
+        if (container.getLifecycle() == null || container.getLifecycle().getStopSignal() == null) {
+            return Optional.empty();
+        }
+        return HostSignal.parse(container.getLifecycle().getStopSignal()).filter(HostSignal::canStop);
     }
 
     /** Whether a pod needs a node that runs host programs. */

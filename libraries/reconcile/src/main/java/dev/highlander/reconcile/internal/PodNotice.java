@@ -16,6 +16,8 @@ import java.util.List;
 public enum PodNotice {
     /** A run's command has exited, and the run waits for the processes that it has started. */
     PROCESSES_REMAIN("ProcessesRemain"),
+    /** The command of a host process runs. The message is its PID. */
+    COMMAND_PID("CommandPid"),
     /** A host program has limits of memory or CPU that its node cannot enforce. */
     LIMITS_IGNORED("LimitsIgnored"),
     /** A container runs without the volume of a claim at its mount path. */

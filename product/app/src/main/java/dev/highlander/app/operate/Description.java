@@ -61,6 +61,9 @@ final class Description {
             String why = causeAndRemedy(verdict);
             field("Verdict", text(verdict, "summary") + (why.isEmpty() ? "" : " (" + why + ")"));
         }
+        if (detail.path("details").has("pid")) {
+            field("PID", detail.at("/details/pid").asText() + " on server " + detail.at("/details/server").asText());
+        }
         field("Restarts", text(detail, "restarts"));
         lastFailover(detail).ifPresent(text -> field("Last outage", text));
         outdatedPods(detail).ifPresent(text -> field("Old gate", text));

@@ -116,6 +116,30 @@ abstract class GateContract {
         assertThat(rig.hasEnded("daemon")).isEqualTo(kind.equals("process"));
     }
 
+    /** The pool is no shell, and outlives the signal until its task has ended. */
+    @ParameterizedTest
+    @CsvSource({"process, TERM", "process, USR1", "run, USR1"})
+    void aHostProgramsStopSignalDescendsThroughShellsAndEndsAtAPool(String kind, String name) throws Exception {
+        Files.writeString(rig.folder.resolve("pool"),
+                """
+                        $SIG{$ARGV[0]} = sub { system "echo pool >>steps" };
+                        if (!fork) { exec "sh", "-c", "trap 'echo task >>steps; exit' $ARGV[0]; : >started; while :; do sleep 0.05; done" }
+                        select undef, undef, undef, 0.05 until -e "go";
+                        system "echo finished >>steps";
+                        """);
+        Process reaper = rig.runningOnHost(kind,
+                "sh -c 'trap : " + name + "; perl pool " + name + " | tee; true'; true",
+                "--stop-signal", name);
+        signal(reaper.pid(), "TERM");
+        rig.awaitFile("steps");
+        assertThat(rig.statusAfter(60).state()).isEqualTo(State.STOPPING);
+        assertThat(rig.folder.resolve("steps")).hasContent("pool");
+
+        Files.createFile(rig.folder.resolve("go"));
+        reaper.waitFor();
+        assertThat(rig.folder.resolve("steps")).hasContent("pool\nfinished\ntask");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"lease", "gate", "reaper"})
     void aHostRunsDaemonIsDeadBeforeTheAgentLearnsOfALoss(String lost) throws Exception {

@@ -57,9 +57,10 @@ final class GateRig implements AutoCloseable {
     }
 
     /** Like {@link #running}, for a host program, whose kind is {@code process} or {@code run}. Returns the gate's reaper. */
-    Process runningOnHost(String kind, String script) throws IOException {
+    Process runningOnHost(String kind, String script, String... options) throws IOException {
         List<String> command = container(script);
         command.add(command.indexOf("--"), "--host-" + kind);
+        command.addAll(command.indexOf("--"), List.of(options));
         Process reaper = start(command);
         grant(1, HOUR);
         awaitFile("started");

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
@@ -84,6 +85,10 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
                 .filter(health -> health.reason().equals(Reason.NoReplicas.name())).isPresent()) {
             return in(State.Done, "has no replicas");
         }
+        // Such a worker is never ready for long.
+        if (current.stream().anyMatch(RolloutRules::wasRecycledEarly)) {
+            return in(State.Done, "has exited with 0, and starts again");
+        }
         boolean awaitsLease = current.stream().anyMatch(pod -> GuardedPod.isGuarded(pod.getSpec()))
                 && status.guard().holder().isEmpty();
 
@@ -133,6 +138,10 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
         return Attempts.lastEnded(pod)
                 .filter(attempt -> attempt.result() == RunResult.Failed || attempt.result() == RunResult.TimedOut)
                 .map(attempt -> new Rollout.Failure(attempt.id(), attempt.message()));
+    }
+
+    private static boolean wasRecycledEarly(Pod pod) {
+        return new PodFacts(pod).lastEnd().filter(end -> HostProgram.RECYCLED.equals(end.getReason())).isPresent();
     }
 
     private boolean isSuspended() {

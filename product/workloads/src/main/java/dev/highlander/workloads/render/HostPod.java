@@ -1,6 +1,7 @@
 package dev.highlander.workloads.render;
 
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PodTemplate;
@@ -70,9 +71,10 @@ final class HostPod {
         }
     }
 
-    /** Whether the node sends the stop signal to all processes, so that a script needs no shell to pass it on. */
-    static boolean signalsAllProcesses(WorkloadSpec spec) {
-        return spec.template().isHostProgram() && mode(spec).isRun();
+    /** Whether the node itself signals the programs of a script. A shell that passed the signal on would repeat it. */
+    static boolean signalsAllProcesses(WorkloadSpec spec, Container main) {
+        HostSignal signal = HostProgram.stopSignalOf(main).orElse(HostSignal.TERM);
+        return spec.template().isPlainProcess() && (mode(spec).isRun() || signal != HostSignal.TERM);
     }
 
     private static HostProgram.Mode mode(WorkloadSpec spec) {

@@ -34,8 +34,9 @@ public record Safeguards(String program, String template, boolean modernCluster)
     public void applyTo(HasMetadata main, WorkloadSpec spec) {
         PodTemplateSpec pod = PodTemplates.of(main).orElseThrow();
         PodTemplates.annotate(pod.getMetadata(), Marks.PROGRAM, program);
+        Container container = PodTemplates.main(pod);
         spec.template().script().ifPresent(
-                script -> ScriptRunner.applyTo(PodTemplates.main(pod), script, HostPod.signalsAllProcesses(spec)));
+                script -> ScriptRunner.applyTo(container, script, HostPod.signalsAllProcesses(spec, container)));
         HostPod.reserveOnlyRequests(pod);
         // With 0, every deletion is a forced one: the pod is gone before its node has stopped the process.
         pod.getSpec().setTerminationGracePeriodSeconds(Math.max(1, pod.getSpec().getTerminationGracePeriodSeconds()));

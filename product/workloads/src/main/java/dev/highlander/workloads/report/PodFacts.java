@@ -252,7 +252,11 @@ public record PodFacts(Pod pod) {
         return Optional.empty();
     }
 
+    /** The scheduler's last complaint can reach a pod after its binding. */
     private String findSchedulingError() {
+        if (pod.getSpec() != null && !Objects.requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty()) {
+            return "";
+        }
         for (PodCondition condition : conditions()) {
             boolean unscheduled = "PodScheduled".equals(condition.getType()) && "False".equals(condition.getStatus());
             if (unscheduled && !"SchedulingGated".equals(condition.getReason())) {

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  * that seems to have changed replaces pods, or is rejected as immutable.
  */
 final class StoredTemplates {
+    private static final String HOST_PROGRAMS_LABEL = "highlander.plexobject.io/host-programs";
     private static final String PODS = "pods";
     private static final String TIMESTAMP = "creationTimestamp";
     private static final String NULL_TIMESTAMP = "\"" + TIMESTAMP + "\":null";
@@ -106,7 +107,8 @@ final class StoredTemplates {
             return;
         }
         JsonNode before = old.at(pointer).path("spec");
-        if (template.path("spec").equals(before)) {
+        // A host program does have a stop signal.
+        if (template.path("spec").equals(before) || before.path("nodeSelector").has(HOST_PROGRAMS_LABEL)) {
             return;
         }
         JsonNode spec = template.path("spec").deepCopy();

@@ -63,6 +63,18 @@ class EarlierDataTest {
     }
 
     @Test
+    void aHostProgramsStopSignalIsStoredAtOnce() throws IOException {
+        String host = SET.replace("containers:",
+                "nodeSelector: {highlander.plexobject.io/host-programs: 'true'}, containers:");
+        send("POST", SETS, host.replace("image: i", "image: i, lifecycle: {}"), 201);
+
+        assertThat(
+                send("PATCH", SETS + "/s", host.replace("image: i", "image: i, lifecycle: {stopSignal: SIGQUIT}"), 200)
+                        .body().findValuesAsText("stopSignal"))
+                .containsExactly("SIGQUIT");
+    }
+
+    @Test
     void aFieldThatWasDroppedIsStoredOnlyWithAnotherChange() throws IOException {
         ObjectNode created = send("POST", SETS, SET, 201).body();
         String withField = SET.replace("containers:", "hostnameOverride: db, containers:");

@@ -255,8 +255,24 @@ final class Lifecycle {
 
     /** Queue workers exit at their limits of time or memory, and expect a new start at once, as under supervisord. */
     private boolean isRecycledHostProgram(ContainerState.Exited exited) {
-        return restartPolicy.equals("Always") && HostProgram.hasMode(spec, HostProgram.Mode.PROCESS)
-                && !exited.finishedAt().isBefore(exited.startedAt().plus(HostProgram.STARTED_AFTER));
+        return isRecycledEarly(exited) || (isHostWorker() && hasLasted(exited, HostProgram.STARTED_AFTER));
+    }
+
+    /**
+     * With a full queue, a worker reaches its quota within seconds. An exit has a message if a probe has caused it, or if it has left
+     * processes behind.
+     */
+    boolean isRecycledEarly(ContainerState.Exited exited) {
+        return isHostWorker() && exited.exitCode() == 0 && exited.message().isEmpty()
+                && hasLasted(exited, Duration.ofSeconds(1)) && !hasLasted(exited, HostProgram.STARTED_AFTER);
+    }
+
+    private boolean isHostWorker() {
+        return restartPolicy.equals("Always") && HostProgram.hasMode(spec, HostProgram.Mode.PROCESS);
+    }
+
+    private static boolean hasLasted(ContainerState.Exited exited, Duration time) {
+        return !exited.finishedAt().isBefore(exited.startedAt().plus(time));
     }
 
     private void startUnlessBlocked(Container container, int number, int streak, boolean init) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStateRunning;
@@ -212,11 +213,19 @@ final class PodStatuses {
     private io.fabric8.kubernetes.api.model.ContainerState terminated(ContainerState.Exited exited) {
         return new ContainerStateBuilder()
                 .withTerminated(new ContainerStateTerminatedBuilder().withExitCode(exited.exitCode())
-                        .withReason(view.excused().contains(exited.attempt()) ? "NodeShutdown" : exited.reason())
+                        .withReason(reasonOf(exited))
                         .withMessage(exited.message().isEmpty() ? null : exited.message())
                         .withStartedAt(time(exited.startedAt())).withFinishedAt(time(exited.finishedAt()))
                         .withContainerID(id(exited.id())).build())
                 .build();
+    }
+
+    /** The node names a recycling, because the times in a status have only whole seconds. */
+    private String reasonOf(ContainerState.Exited exited) {
+        if (view.excused().contains(exited.attempt())) {
+            return "NodeShutdown";
+        }
+        return lifecycle.isRecycledEarly(exited) ? HostProgram.RECYCLED : exited.reason();
     }
 
     private String id(String id) {

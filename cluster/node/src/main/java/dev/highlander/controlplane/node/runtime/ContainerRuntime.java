@@ -58,6 +58,11 @@ public interface ContainerRuntime extends AutoCloseable {
         return List.of();
     }
 
+    /** The PID of a host program's command, while that runs. */
+    default Optional<Long> commandPid(Attempt attempt) throws IOException {
+        return Optional.empty();
+    }
+
     /** An address of this machine that pods reach and that exists without them; empty if there is none but loopback. */
     default Optional<String> gateway() {
         return Optional.empty();

@@ -135,9 +135,24 @@ class PodPlanTest {
     @Test
     void aHostProgramThatRanForTenSecondsStartsAgainAtOnce() {
         world.hostProcess();
-        assertThat(World.starts(world.exited("main", 9, 9, 0, NOW.minusSeconds(9), NOW).decide())).isEmpty();
-        assertThat(World.starts(world.exited("main", 9, 9, 0, NOW.minusSeconds(10), NOW).decide()))
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(9), NOW).decide())).isEmpty();
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(10), NOW).decide()))
                 .containsExactly("main#10");
+    }
+
+    @Test
+    void aHostProgramThatExitsWithZeroAfterASecondIsRecycled() {
+        world.hostProcess();
+        assertThat(World.starts(world.exited("main", 9, 9, 0, NOW.minusMillis(999), NOW).decide())).isEmpty();
+        PodPlan plan = world.exited("main", 9, 9, 0, NOW.minusSeconds(1), NOW).decide();
+        assertThat(World.starts(plan)).containsExactly("main#10");
+        assertThat(plan.status().getContainerStatuses().getFirst().toString()).contains("reason=Recycled");
+    }
+
+    @Test
+    void aHostProgramThatGoesToTheBackgroundBacksOff() {
+        assertThat(World.starts(world.hostProcess().wentToBackground("main", NOW.minusSeconds(2), NOW).decide()))
+                .isEmpty();
     }
 
     @Test

@@ -73,6 +73,13 @@ final class World {
         return this;
     }
 
+    World wentToBackground(String container, Instant start, Instant end) {
+        containers.put(container,
+                new ContainerHistory(new ContainerState.Exited(new Attempt(POD, container, 9), 9, "id",
+                        start, end, 0, "Completed", HostProgram.WENT_TO_BACKGROUND), Optional.empty()));
+        return this;
+    }
+
     World phase(String phase) {
         pod.editStatus().withPhase(phase).endStatus();
         return this;

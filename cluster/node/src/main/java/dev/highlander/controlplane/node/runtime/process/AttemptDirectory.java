@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -14,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * <li>{@code host, unconfined}: written with them; a plain process's mode, and the marker of a run without a cgroup.
  * <li>{@code command, environment, cgroups, user, gate, pod-ip}: written with them; what a plain process has instead of
  *     {@code init, launch, enter}. See {@link HostLauncher}.
+ * <li>{@code stop-signal}: written with them; the name of a host program's stop signal, unless that is SIGTERM.
  * <li>{@code archive}: a link to the folder in the node's log archive that has a host program's log instead of {@code log/}.
  * <li>{@code output}: the FIFO for a plain process's output.
  * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
@@ -45,10 +49,10 @@ import org.slf4j.LoggerFactory;
  * <li>{@code stdin, stdin.end}: FIFOs for the container's input and for signalling EOF.
  * <li>{@code stdout, stderr}: the raw output, which the agent converts into {@code log/}.
  * <li>{@code problem}: the launch script's error if the command could not run; otherwise empty.
- * <li>{@code stopping}: the agent has sent SIGTERM. For a host program's run, it lists the sessions that must end.
+ * <li>{@code stopping}: the agent has sent the stop signal. For a host program's run, it lists the sessions that must end.
  * <li>{@code interrupted}: a shutdown has sent SIGTERM to the supervisor.
  * <li>{@code exit}: the exit code, which the supervisor writes over the blanks that the file has from the start.
- * <li>{@code signalled}: what was left of a stopped host process after its command has got SIGTERM.
+ * <li>{@code signalled}: the processes that a {@link DescendingStop} has signalled.
  * <li>{@code ended}: the final state, written atomically by the agent once no process is left.
  * </ul>
  *
@@ -67,8 +71,8 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     /** A session, by the PID and start time of its leader. */
     record Session(long id, long start) {}
 
-    /** The main process. */
-    record MainProcess(long pid, long start) {}
+    /** A process. The start time tells it from a later one with the same PID. */
+    record ProcessId(long pid, long start) {}
 
     /** The final state in the {@code ended} file. Times are epoch milliseconds. */
     record Ending(String id, long startedAt, long finishedAt, int exitCode, String reason, String message) {}
@@ -161,6 +165,10 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
         return HostProgram.Mode.CONTAINER;
     }
 
+    HostSignal stopSignal() throws IOException {
+        return HostSignal.parse(read("stop-signal").orElse("")).orElse(HostSignal.TERM);
+    }
+
     /** Whether it has no cgroup, and processes may outlive it. */
     boolean unconfined() {
         return Files.exists(file("unconfined"));
@@ -181,46 +189,68 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
 
     /** Notes that the attempt is being stopped, together with these sessions. On a full disk the stop goes on without the note. */
     void markStopping(Collection<Session> sessions) {
-        String lines = sessions.stream().map(session -> session.id() + " " + session.start() + " end\n")
-                .collect(Collectors.joining());
-        try {
-            Files.writeString(file("stopping"), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            log.debug("container {} is not marked as stopping: {}", attempt, e.toString());
-        }
+        append("stopping", sessions.stream().map(session -> session.id() + " " + session.start() + " end\n"));
     }
 
     /** The command's session, and those that {@link #markStopping} has noted. */
     Set<Session> sessions() throws IOException {
         Set<Session> sessions = new HashSet<>();
         mainProcess().ifPresent(main -> sessions.add(new Session(main.pid(), main.start())));
-        for (String line : read("stopping").orElse("").lines().toList()) {
+        listedIn("stopping").forEach(leader -> sessions.add(new Session(leader.pid(), leader.start())));
+        return sessions;
+    }
+
+    void markSignalled(Collection<ProcStat> processes) {
+        if (!processes.isEmpty()) {
+            append("signalled", processes.stream().map(process -> process.pid() + " " + process.start() + " end\n"));
+        }
+    }
+
+    List<ProcessId> signalled() throws IOException {
+        return listedIn("signalled");
+    }
+
+    private void append(String name, Stream<String> lines) {
+        try {
+            Files.writeString(file(name), lines.collect(Collectors.joining()), StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            log.debug("container {} is not marked as {}: {}", attempt, name, e.toString());
+        }
+    }
+
+    private List<ProcessId> listedIn(String name) throws IOException {
+        List<ProcessId> processes = new ArrayList<>();
+        for (String line : read(name).orElse("").lines().toList()) {
             String[] words = line.split(" ", -1);
             if (words.length == 3 && words[2].equals("end")) {
-                sessions.add(new Session(number(words[0]), number(words[1])));
+                processes.add(new ProcessId(number(words[0]), number(words[1])));
             }
         }
-        return sessions;
+        return processes;
     }
 
     boolean claimed() {
         return Files.exists(file("claim"));
     }
 
-    Optional<MainProcess> mainProcess() throws IOException {
+    Optional<ProcessId> mainProcess() throws IOException {
         return process("pid");
     }
 
     /** The command of a host program that its gate has started. */
-    Optional<MainProcess> gatedProgram() throws IOException {
+    Optional<ProcessId> gatedProgram() throws IOException {
         return process("program-pid");
     }
 
-    private Optional<MainProcess> process(String name) throws IOException {
-        String[] words = read(name).orElse("").strip().split(" ", -1);
-        return words.length == 3 && words[2].equals("end")
-                ? Optional.of(new MainProcess(number(words[0]), number(words[1])))
-                : Optional.empty();
+    /** A plain process's command, which is never its gate; empty unless it is alive. */
+    Optional<ProcessId> liveCommand() throws IOException {
+        Optional<ProcessId> command = gated() ? gatedProgram() : mainProcess();
+        return command.filter(process -> ProcStat.alive(process.pid(), process.start()));
+    }
+
+    private Optional<ProcessId> process(String name) throws IOException {
+        return listedIn(name).stream().findFirst();
     }
 
     /** The command's exit code, once it has exited. */
@@ -286,7 +316,7 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
             return new ContainerState.Exited(attempt, streak(), ending.id(), Instant.ofEpochMilli(ending.startedAt()),
                     Instant.ofEpochMilli(ending.finishedAt()), ending.exitCode(), ending.reason(), ending.message());
         }
-        Optional<MainProcess> main = mainProcess();
+        Optional<ProcessId> main = mainProcess();
         if (main.isEmpty()) {
             return new ContainerState.Creating(attempt, streak());
         }
@@ -296,7 +326,7 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     /** Returns the container ID. PID, start time and boot ID are unique together. */
     String id() throws IOException {
         Optional<Claim> claim = claim();
-        Optional<MainProcess> main = mainProcess();
+        Optional<ProcessId> main = mainProcess();
         if (claim.isEmpty() || main.isEmpty()) {
             return "";
         }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Lets the guard work without private mounts: for a host program, and on a machine that allows none.
@@ -28,6 +30,9 @@ final class GuardLinks {
     private static final List<String> PROBE = List.of(RUN_GATE.getFirst(), "probe", MOUNT_ROOT + STATUS + "/status");
     /** The index of a probe's action, after its kind, delay and timeout; see probe.c. */
     private static final int ACTION = 6;
+    /** The last word of the gate's status file; see protocol.c. */
+    private static final Pattern FLAGS = Pattern.compile(" ([0-9]{1,9})\\s*$");
+    private static final int FLAG_LEFTOVERS = 1 << 5;
 
     private final Path root;
 
@@ -90,6 +95,13 @@ final class GuardLinks {
         List<String> words = new ArrayList<>(relocate(gate));
         words.addAll(List.of(mode.isRun() ? "--host-run" : "--host-process", "--"));
         return words;
+    }
+
+    /** Whether a gate that has exited had to kill processes after its command's exit. */
+    boolean hasKilledLeftovers() throws IOException {
+        Path status = root.resolve(STATUS, "status");
+        Matcher flags = FLAGS.matcher(Files.exists(status) ? Files.readString(status) : "");
+        return flags.find() && (Integer.parseInt(flags.group(1)) & FLAG_LEFTOVERS) != 0;
     }
 
     /** Whether a command is the gate's wrapper around a probe or hook of this container. */

@@ -75,8 +75,8 @@ record HostLauncher(Machine machine, LaunchResolver resolver) {
         }
     }
 
-    static List<String> supervisorCommand(AttemptDirectory directory) {
-        return step("supervise", directory);
+    List<String> supervisorCommand(AttemptDirectory directory) {
+        return concat(machine.tools().restoreSignals(), step("supervise", directory));
     }
 
     /** Whether this class has prepared an attempt. A host program that 0.7.0 started has the scripts of a container. */

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,9 +20,11 @@ import java.util.stream.Collectors;
  * The rules for stopping a host program, and for what its command leaves behind.
  *
  * <ul>
- * <li>A process that is stopped: its command gets SIGTERM. Once that has exited, so does everything else, which then has
- *     the rest of the grace period. After any other exit of the command, everything else is killed at once.
+ * <li>A process that is stopped: its command gets SIGTERM. Once that has exited, the signal {@linkplain DescendingStop descends}
+ *     through what is left, which has the rest of the grace period. After any other exit of the command, everything else
+ *     is killed at once.
  * <li>A run that is stopped: all its processes get SIGTERM, and the grace period.
+ * <li>Any other stop signal descends at once, in a process and in a run, because a waiting shell can survive SIGINT and SIGQUIT.
  * <li>A run whose command exits: it lasts until its processes have ended, unless it allows concurrent runs.
  * </ul>
  *
@@ -37,6 +40,7 @@ final class HostStops {
     private final Consumer<PodUid> changed;
     /** For each run whose command has exited, the topmost processes that it still waits for. */
     private final Map<Attempt, List<ProcStat>> remaining = new ConcurrentHashMap<>();
+    private final Map<Attempt, DescendingStop> stops = new ConcurrentHashMap<>();
 
     HostStops(Machine machine, PodRecords records, InstantSource clock, Consumer<PodUid> changed) {
         this.machine = machine;
@@ -46,26 +50,32 @@ final class HostStops {
     }
 
     /** Begins the orderly stop of an attempt of this boot. */
-    static void terminate(AttemptDirectory attempt) throws IOException {
-        if (attempt.mode().isRun() && !attempt.gated()) {
+    void terminate(AttemptDirectory attempt) throws IOException {
+        if (descendsAtOnce(attempt)) {
+            attempt.markStopping(List.of());
+            continueDescent(attempt);
+        } else if (attempt.mode().isRun() && !attempt.gated()) {
             terminateAll(processesToStop(attempt));
         } else {
             attempt.markStopping(List.of());
-            attempt.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
+            attempt.mainProcess().ifPresent(main -> Signals.send(main.pid(), main.start(), HostSignal.TERM));
         }
     }
 
     /** Takes the next step for an attempt whose command has exited, and returns whether the attempt goes on. */
     boolean continueAfterExit(AttemptDirectory attempt) throws IOException {
         if (attempt.mode().isRun()) {
+            continueDescent(attempt);
             return !hasReleasedProcesses(attempt) && trackRemaining(attempt, attempt.sessions());
         }
         return !attempt.gated() && (attempt.stopping() || attempt.interrupted()) && stopRestOfProcess(attempt);
     }
 
-    /** Notes the processes for which the gate of a run waits, so that the run's status can name them. */
-    void observeGate(AttemptDirectory attempt) throws IOException {
-        AttemptDirectory.MainProcess program = attempt.gatedProgram().orElse(null);
+    /** Takes the next step for an attempt whose command or gate still runs. */
+    void continueBeforeExit(AttemptDirectory attempt) throws IOException {
+        continueDescent(attempt);
+        // The status of a run names the processes for which its gate waits.
+        AttemptDirectory.ProcessId program = attempt.gatedProgram().orElse(null);
         if (program != null && attempt.mode().isRun() && !ProcStat.alive(program.pid(), program.start())) {
             boolean _ = trackRemaining(attempt, Set.of(new AttemptDirectory.Session(program.pid(), program.start())));
         }
@@ -76,9 +86,10 @@ final class HostStops {
                 .flatMap(run -> run.getValue().stream()).map(ProcStat::pid).sorted().toList();
     }
 
-    /** Forgets a run that has ended, and returns whether it has outlasted its command. */
-    boolean forget(Attempt run) {
-        return remaining.remove(run) != null;
+    /** Forgets an attempt that has ended, and returns whether it is a run that has outlasted its command. */
+    boolean forget(Attempt attempt) {
+        stops.remove(attempt);
+        return remaining.remove(attempt) != null;
     }
 
     /**
@@ -129,7 +140,7 @@ final class HostStops {
     }
 
     /**
-     * Signals what is left of a stopped process, once, and returns whether to wait for it. Whoever has begun the stop kills
+     * Signals what is left of a stopped process, and returns whether to wait for it. Whoever has begun the stop kills
      * at the end of the grace period. The limit here is for a stop that a restart of the node has abandoned.
      */
     private boolean stopRestOfProcess(AttemptDirectory process) throws IOException {
@@ -140,16 +151,36 @@ final class HostStops {
             return false;
         }
         // A shutdown of the machine signals every process itself, but a stop of the node's unit reaches only the supervisor.
-        if (process.stopping() && process.file("signalled").toFile().createNewFile()) {
-            terminateAll(rest);
+        if (process.stopping()) {
+            descend(process, rest);
         }
         return true;
+    }
+
+    /** A gate gets SIGTERM, and sends the stop signal itself. */
+    private static boolean descendsAtOnce(AttemptDirectory attempt) throws IOException {
+        return attempt.mode().isPlainProcess() && !attempt.gated() && attempt.stopSignal() != HostSignal.TERM;
+    }
+
+    private void continueDescent(AttemptDirectory attempt) throws IOException {
+        // A command that has not recorded its PID yet finds the mark of the stop, and does not start.
+        if (attempt.stopping() && descendsAtOnce(attempt) && attempt.mainProcess().isPresent()) {
+            descend(attempt, attempt.mode().isRun()
+                    ? processesToStop(attempt)
+                    : ProcessTree.ofProgram(attempt, machine.cgroups()));
+        }
+    }
+
+    private void descend(AttemptDirectory attempt, Collection<ProcStat> processes) throws IOException {
+        if (!processes.isEmpty()) {
+            stops.computeIfAbsent(attempt.attempt(), _ -> new DescendingStop(attempt)).advance(processes);
+        }
     }
 
     /** Parents first, or a shell would go on with its next command. */
     private static void terminateAll(Collection<ProcStat> processes) {
         processes.stream().sorted(Comparator.comparingLong(ProcStat::start).thenComparingLong(ProcStat::pid))
-                .forEach(process -> ProcessTree.terminate(process.pid(), process.start()));
+                .forEach(process -> Signals.send(process.pid(), process.start(), HostSignal.TERM));
     }
 
     private static boolean hasReleasedProcesses(AttemptDirectory run) throws IOException {

@@ -6,6 +6,8 @@ import dev.highlander.controlplane.node.runtime.Execution;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,6 +65,10 @@ final class Launcher {
             draft.create("stdout", "");
             draft.create("stderr", "");
             draft.reserveExitCode();
+            HostSignal stopSignal = launch.host().map(HostProgram::stopSignal).orElse(HostSignal.TERM);
+            if (stopSignal != HostSignal.TERM) {
+                draft.create("stop-signal", stopSignal.name());
+            }
             if (launch.isPlainProcess()) {
                 hostPrograms.prepare(launch, draft, directory);
             } else {
@@ -106,7 +112,7 @@ final class Launcher {
         // reading a process's output when it exits, even if others still hold the pipe.
         List<String> words = new ArrayList<>(List.of("setsid"));
         words.addAll(launch.isPlainProcess()
-                ? HostLauncher.supervisorCommand(directory)
+                ? hostPrograms.supervisorCommand(directory)
                 : containers.supervisorCommand(directory, launch));
         ProcessBuilder builder = builder(words);
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));

@@ -204,6 +204,11 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+    public Optional<Long> commandPid(Attempt attempt) throws IOException {
+        return directories.attempt(attempt).liveCommand().map(AttemptDirectory.ProcessId::pid);
+    }
+
+    @Override
     public Set<Lack> lacks() {
         return machine.lacks();
     }

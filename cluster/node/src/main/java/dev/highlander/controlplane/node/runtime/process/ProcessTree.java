@@ -29,7 +29,7 @@ final class ProcessTree {
         long commandSession = directory.mainProcess()
                 .filter(main -> all.stream()
                         .noneMatch(process -> process.pid() == main.pid() && process.start() != main.start()))
-                .map(AttemptDirectory.MainProcess::pid).orElse(claim.session());
+                .map(AttemptDirectory.ProcessId::pid).orElse(claim.session());
         Set<ProcStat> found = new HashSet<>();
         for (ProcStat process : all) {
             // Of the processes that began before the supervisor, only the relay belongs to the attempt.
@@ -76,11 +76,6 @@ final class ProcessTree {
     static void kill(ProcStat process) {
         ProcessHandle.of(process.pid()).filter(_ -> ProcStat.alive(process.pid(), process.start()))
                 .ifPresent(ProcessHandle::destroyForcibly);
-    }
-
-    /** Sends SIGTERM, unless the PID has been reused. */
-    static void terminate(long pid, long start) {
-        ProcessHandle.of(pid).filter(_ -> ProcStat.alive(pid, start)).ifPresent(ProcessHandle::destroy);
     }
 
     private static void addWithChildren(ProcStat process, Map<Long, List<ProcStat>> children, Set<ProcStat> found) {

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -66,7 +67,7 @@ final class Supervision {
         boolean supervised = supervised(directory);
         if (directory.exitCode().isEmpty()) {
             if (supervised) {
-                hostStops.observeGate(directory);
+                hostStops.continueBeforeExit(directory);
             }
             return !supervised;
         }
@@ -78,13 +79,14 @@ final class Supervision {
                 && directory.claim().filter(claim -> claim.boot().equals(machine.boot())).isPresent();
     }
 
-    /** Sends SIGTERM to a container's main process only, as other runtimes do. */
+    /** Sends the stop signal to a container's main process only, as other runtimes do. */
     void terminate(AttemptDirectory directory) throws IOException {
         if (isHostProgramOfThisBoot(directory)) {
-            HostStops.terminate(directory);
+            hostStops.terminate(directory);
         } else if (Files.isDirectory(directory.path()) && supervised(directory)) {
             directory.markStopping(List.of());
-            directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
+            HostSignal signal = directory.stopSignal();
+            directory.mainProcess().ifPresent(main -> Signals.send(main.pid(), main.start(), signal));
         }
     }
 
@@ -137,13 +139,14 @@ final class Supervision {
         Attempt attempt = directory.attempt();
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
+        boolean wentToBackground = sameBoot && wentToBackground(directory);
         if (sameBoot) {
             endProcesses(directory, claim.get());
         }
         Cgroups cgroups = machine.cgroupsOf(directory);
         long memoryKills = sameBoot ? cgroups.memoryKills(attempt) : 0;
         cgroups.remove(attempt);
-        AttemptDirectory.Ending ending = ending(directory, sameBoot, memoryKills);
+        AttemptDirectory.Ending ending = ending(directory, sameBoot, memoryKills, wentToBackground);
         try {
             save(directory, output, ending);
         } catch (IOException e) {
@@ -152,6 +155,28 @@ final class Supervision {
             log.warn("cannot save the exit of container {} yet: {}", attempt, e.toString());
         }
         log.info("container {} ended: exitCode={} reason={}", attempt, ending.exitCode(), ending.reason());
+    }
+
+    /** Whether a host process has exited with 0 at its start and left others behind, as a daemon does. */
+    private boolean wentToBackground(AttemptDirectory directory) throws IOException, InterruptedException {
+        Instant now = clock.instant();
+        if (directory.mode() != HostProgram.Mode.PROCESS || directory.unconfined() || directory.stopping()
+                || directory.interrupted() || directory.exitCode().orElse(-1) != 0
+                || !directory.timeOf("exit", now).isBefore(startOf(directory, now).plus(HostProgram.STARTED_AFTER))) {
+            return false;
+        }
+        if (directory.gated()) {
+            return new GuardLinks(directory.path()).hasKilledLeftovers();
+        }
+        // A probe that is running, or a logger at the end of a pipe, needs a moment to exit.
+        Deadline deadline = new Deadline(Duration.ofMillis(200));
+        while (!ProcessTree.ofProgram(directory, machine.cgroups()).isEmpty()) {
+            if (deadline.passed()) {
+                return true;
+            }
+            deadline.pause();
+        }
+        return false;
     }
 
     /** What is left of a run whose command has exited stays. A run that has lost its supervisor is stopped. */
@@ -225,14 +250,11 @@ final class Supervision {
         }
     }
 
-    private AttemptDirectory.Ending ending(AttemptDirectory directory, boolean sameBoot, long memoryKills)
+    private AttemptDirectory.Ending ending(AttemptDirectory directory, boolean sameBoot, long memoryKills,
+            boolean wentToBackground)
             throws IOException {
         Instant now = clock.instant();
-        Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
-        if (directory.mode() == HostProgram.Mode.PROCESS) {
-            // The wait for its lease does not count as time that a worker has run.
-            started = directory.timeOf("program-pid", started);
-        }
+        Instant started = startOf(directory, now);
         boolean outlastedCommand = hostStops.forget(directory.attempt()) || Files.exists(directory.file("signalled"));
         Instant finished = outlastedCommand || directory.writtenExitCode().isEmpty()
                 ? now
@@ -246,6 +268,7 @@ final class Supervision {
             message = sameBoot ? "its supervisor was killed" : "the machine was restarted while it ran";
         } else if (code == 0) {
             reason = "Completed";
+            message = wentToBackground ? HostProgram.WENT_TO_BACKGROUND : "";
         } else if (code == 128 && !problem.isEmpty()) {
             reason = "StartError";
             message = problem;
@@ -254,6 +277,12 @@ final class Supervision {
         }
         return new AttemptDirectory.Ending(directory.id(), started.toEpochMilli(), finished.toEpochMilli(), code,
                 reason, message);
+    }
+
+    private static Instant startOf(AttemptDirectory directory, Instant now) throws IOException {
+        Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
+        // The wait for its lease does not count as time that a worker has run.
+        return directory.mode() == HostProgram.Mode.PROCESS ? directory.timeOf("program-pid", started) : started;
     }
 
     /** A deadline for polling; processes that are not our children cannot be waited for. */

@@ -16,6 +16,7 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.HostProgram.Mode;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -157,6 +160,57 @@ class HostProgramsTest {
         Files.createFile(directory.resolve("go"));
         assertThat(exit().exitCode()).isEqualTo(143);
         assertThat(directory.resolve("steps")).hasContent("TERM\nsaved");
+    }
+
+    /** The pool is no shell, and outlives the signal until its task has ended. */
+    @ParameterizedTest
+    @CsvSource({"PROCESS, TERM", "PROCESS, INT", "PROCESS, QUIT", "PROCESS, USR1", "EXCLUSIVE_RUN, QUIT"})
+    void aStopSignalDescendsThroughShellsAndEndsAtAPool(Mode mode, HostSignal signal) throws Exception {
+        Files.writeString(directory.resolve("pool"), """
+                $SIG{$ARGV[0]} = sub { system "echo pool >>steps" };
+                if (!fork) { exec "sh", "-c", "trap 'echo task >>steps; exit' $ARGV[0]; echo \\$\\$ >task.pid; while :; do sleep 0.05; done" }
+                select undef, undef, undef, 0.05 until -e "go";
+                system "echo finished >>steps";
+                """);
+        Files.writeString(directory.resolve("start"), "trap : " + signal + "; perl pool " + signal + " | tee; true");
+        runtime.start(script(mode, "ulimit -c 0; sh start; true").host(new HostProgram(mode, "", "", signal)).build());
+        assertThat(isAlive("task")).isTrue();
+
+        runtime.terminate(attempt);
+        await().until(() -> Files.exists(directory.resolve("steps")));
+        assertThat(runtime.awaitExit(attempt, Duration.ofMillis(500))).isFalse();
+        assertThat(directory.resolve("steps")).hasContent("pool");
+
+        Files.createFile(directory.resolve("go"));
+        ContainerState.Exited _ = exit();
+        assertThat(directory.resolve("steps")).hasContent("pool\nfinished\ntask");
+    }
+
+    @Test
+    void aProgramCanTrapSignalsThatTheNodeIgnores() throws Exception {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "trap '' HUP INT QUIT; exec \"$@\"", "sh"));
+        List<String> showStatus = List.of("cat", "/proc/self/status");
+        String ignoring = Machine.run(Stream.concat(command.stream(), showStatus.stream()).toList()).output();
+        assertThat(ignoring).containsPattern("SigIgn:.*7\n");
+
+        command.addAll(Signals.restoringPrefix(ignoring, machine.tools().env()));
+        command.addAll(showStatus);
+        assertThat(Machine.run(command).output()).containsPattern("SigIgn:.*0\n");
+    }
+
+    @Test
+    void onlyAProcessThatExitsWithZeroAndLeavesOthersHasGoneToTheBackground() throws Exception {
+        assertThat(run(script(Mode.PROCESS, DAEMON)).message()).isEqualTo(HostProgram.WENT_TO_BACKGROUND);
+        assertThat(run(script(Mode.PROCESS, "true")).message()).isEmpty();
+        assertThat(run(script(Mode.PROCESS, BACKGROUND + "exit 1")).message()).isEmpty();
+    }
+
+    @Test
+    void theCommandsPidIsKnownWhileItRuns() throws Exception {
+        runtime.start(script(Mode.PROCESS, "echo $$ >worker.pid; exec sleep 300").build());
+        assertThat(runtime.commandPid(attempt)).contains(pid("worker"));
+        runtime.kill(attempt);
+        assertThat(runtime.commandPid(attempt)).isEmpty();
     }
 
     @Test

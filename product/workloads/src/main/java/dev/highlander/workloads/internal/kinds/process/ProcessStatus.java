@@ -38,13 +38,13 @@ public final class ProcessStatus {
                         previous, now);
     }
 
-    /** The error of a failed pod stays in the status of its replacements, until the count of failures is reset. */
+    /** The error of a failed pod stays in the status of its replacements, until the count of failures is reset. A wait for a node does not. */
     private static String error(Phase phase, String message, Optional<PodFacts> pod, int failures,
             Function<Pod, String> errorOf,
             WorkloadStatus previous) {
         Optional<String> own = pod.map(PodFacts::pod).map(errorOf).filter(text -> !text.isEmpty());
         boolean followsFailure = pod.map(_ -> failures > 0).orElse(phase != Phase.Running)
-                && previous.phase() != Phase.Refused;
+                && previous.phase() != Phase.Refused && !previous.lastError().startsWith("cannot be scheduled");
         return switch (phase) {
             case Refused -> message;
             case Completed, Suspended -> "";

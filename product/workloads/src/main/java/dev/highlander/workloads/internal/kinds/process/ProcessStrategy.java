@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.kinds.process;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
@@ -115,7 +116,13 @@ public final class ProcessStrategy implements KindStrategy {
     @Override
     public Map<String, Object> details(Snapshot snapshot, Plan plan) {
         Map<String, Object> details = new LinkedHashMap<>();
-        PodStatus status = findPod(snapshot, plan).map(Pod::getStatus).orElse(null);
+        Optional<Pod> pod = findPod(snapshot, plan);
+        String pid = pod.map(PodNotice.COMMAND_PID::messageOf).orElse("");
+        if (!pid.isEmpty() && new PodFacts(pod.orElseThrow()).running()) {
+            details.put("pid", pid);
+            details.put("server", pod.orElseThrow().getSpec().getNodeName());
+        }
+        PodStatus status = pod.map(Pod::getStatus).orElse(null);
         if (status != null) {
             details.put("podPhase", requireNonNullElse(status.getPhase(), ""));
             details.put("podIP", requireNonNullElse(status.getPodIP(), ""));

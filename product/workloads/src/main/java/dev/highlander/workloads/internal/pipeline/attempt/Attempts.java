@@ -317,6 +317,9 @@ public final class Attempts {
         if (spec == null || !"Always".equals(spec.getRestartPolicy()) || !container.equals(pod.mainName())) {
             return false;
         }
+        if (HostProgram.RECYCLED.equals(end.getReason())) {
+            return false;
+        }
         Duration ran = Duration.between(Timestamps.orEpoch(end.getStartedAt()),
                 Timestamps.orEpoch(end.getFinishedAt()));
         return !HostProgram.hasMode(spec, HostProgram.Mode.PROCESS) || ran.compareTo(HostProgram.STARTED_AFTER) < 0;
