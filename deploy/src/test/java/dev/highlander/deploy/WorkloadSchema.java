@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.internal.Copies;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Map;
 import java.util.Set;
@@ -47,6 +48,9 @@ final class WorkloadSchema {
         properties.putObject("name").put("type", "string");
         properties.putObject("namespace").put("type", "string");
         properties.putObject("workloadCRDRef").put("type", "object");
+        if (kind == WorkloadKind.PROCESS) {
+            properties.putObject("copies").put("type", "integer").put("minimum", 1).put("maximum", Copies.MAX);
+        }
         for (Map.Entry<String, JsonNode> property : spec.get("properties").properties()) {
             JsonNode schema = relaxed(property.getValue());
             // Most are the same in all kinds.

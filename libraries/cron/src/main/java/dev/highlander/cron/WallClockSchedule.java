@@ -40,7 +40,7 @@ public final class WallClockSchedule {
         this.schedule = CronSchedule.parse(CrontabSyntax.forKubernetes(expression));
         this.zone = zone;
         this.followsElapsedTime = TimeZones.rules(zone).isFixedOffset() || schedule instanceof IntervalSchedule
-                || matchesEveryHour(expression);
+                || matchesEveryHour(CrontabSyntax.forKubernetes(expression));
     }
 
     /** Returns the first due time after an instant, if there is one. */

@@ -1,5 +1,6 @@
 package dev.highlander.resources;
 
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.resources.schema.Inline;
@@ -28,7 +29,10 @@ final class ConfigEntry {
         WorkloadSpec spec();
     }
 
-    record SingleProcess(@Inline Identity identity, @Inline ProcessSpec spec) implements WithSpec {}
+    record SingleProcess(@Inline Identity identity, @Inline ProcessSpec spec,
+            @Field(doc = "Runs the process this many times, as NAME-1 to NAME-N.", min = 1, max = Copies.MAX) Optional<Integer> copies)
+            implements
+                WithSpec {}
 
     record CronJob(@Inline Identity identity, @Inline CronJobSpec spec) implements WithSpec {}
 

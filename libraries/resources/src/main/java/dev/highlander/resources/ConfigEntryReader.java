@@ -3,9 +3,12 @@ package dev.highlander.resources;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,21 +23,26 @@ import java.util.function.Predicate;
  */
 record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace, Problems problems) {
     private static final String REFERENCE = "workloadCRDRef";
+    private static final String COPIES = "copies";
     private static final Set<String> REFERENCE_FIELDS = Set.of("name", "namespace", REFERENCE);
     /** Valid values for missing required fields, so that the other fields can be checked. They never reach a workload. */
     private static final String PLACEHOLDER_IMAGE = "none";
     private static final String PLACEHOLDER_SCHEDULE = "@daily";
 
-    /** Returns the workload; empty if it is invalid. */
-    Optional<Workload> read(Value entry) {
+    /** Returns the workload, or its copies; empty if the entry is invalid. */
+    List<Workload> read(Value entry) {
         if (!(entry instanceof Value.Mapping mapping)) {
             return readSpec(entry, defaultNamespace);
         }
         Value.Mapping fields = dropUnusedReplicas(mapping);
-        if (fields.member(REFERENCE).isPresent()) {
-            return readReference(fields);
+        if (fields.member(REFERENCE).isEmpty()) {
+            return readSpec(select(fields, name -> !name.equals(REFERENCE)), defaultNamespace);
         }
-        return readSpec(select(fields, name -> !name.equals(REFERENCE)), defaultNamespace);
+        if (fields.member(COPIES).isPresent()) {
+            refuse(fields, COPIES, "a custom resource is one workload; remove `copies` or `workloadCRDRef`");
+            return List.of();
+        }
+        return readReference(fields).stream().toList();
     }
 
     /** The Go controller accepts {@code replicas} for every kind, and ignores it for processes and cron jobs. */
@@ -45,12 +53,13 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
         Value replicas = entry.member("replicas").orElse(null);
         if (replicas != null && !replicas.describe().equals("1")) {
             problems.add(Problem.warning(replicas.at(), path + ".replicas",
-                    "is ignored: this kind runs exactly once; to stop it, write `suspend: true`"));
+                    "is ignored: this kind runs exactly once; to stop it, write `suspend: true`"
+                            + (kind == WorkloadKind.PROCESS ? "; to run several, write `copies`" : "")));
         }
         return select(entry, name -> !name.equals("replicas"));
     }
 
-    private Optional<Workload> readSpec(Value entry, String namespace) {
+    private List<Workload> readSpec(Value entry, String namespace) {
         Binder binder = new Binder(Dialect.CONFIG_FILE, problems);
         Optional<? extends ConfigEntry.WithSpec> bound = switch (kind) {
             case PROCESS -> binder.read(ConfigEntry.SingleProcess.class, entry, path);
@@ -59,11 +68,42 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
             case PERSISTENT -> binder.read(ConfigEntry.Persistent.class, entry, path);
         };
         if (bound.isEmpty()) {
-            return Optional.empty();
+            return List.of();
         }
         WorkloadKey key = toKey(bound.get().identity(), namespace);
         Origin origin = new Origin.ConfigFile(entry.at());
-        return new WorkloadValidator(entry, path, problems).validate(key, origin, bound.get().spec());
+        Optional<Workload> workload = new WorkloadValidator(entry, path, problems).validate(key, origin,
+                bound.get().spec());
+        if (workload.isPresent() && bound.get() instanceof ConfigEntry.SingleProcess process
+                && process.copies().isPresent()) {
+            return expand(workload.get(), process.copies().get(), entry);
+        }
+        return workload.stream().toList();
+    }
+
+    private List<Workload> expand(Workload workload, int count, Value entry) {
+        String name = workload.key().name();
+        WorkloadSpec spec = workload.spec().orElseThrow();
+        if (!kind.acceptsName(Copies.name(name, count))) {
+            refuse(entry, "name",
+                    "expected at most " + kind.longestName() + " characters together with `-" + count + "`");
+            return List.of();
+        }
+        if (spec.template().env().containsKey(Copies.VARIABLE)) {
+            refuse(entry, COPIES, "each copy gets its number in " + Copies.VARIABLE + "; remove that from `env`");
+            return List.of();
+        }
+        List<Workload> copies = new ArrayList<>();
+        for (int number = 1; number <= count; number++) {
+            WorkloadKey key = new WorkloadKey(kind, workload.key().namespace(), Copies.name(name, number));
+            copies.add(Workload.of(key, workload.origin(), spec.with(spec.template().asCopy(name, number))));
+        }
+        return copies;
+    }
+
+    private void refuse(Value entry, String field, String expected) {
+        Value value = entry.member(field).orElseThrow();
+        problems.add(Problem.error(value.at(), path + "." + field, value.describe(), expected));
     }
 
     private Optional<Workload> readReference(Value.Mapping entry) {
@@ -108,14 +148,14 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
         Map<String, Value.Member> fields = new LinkedHashMap<>(entry.members());
         fields.remove(REFERENCE);
         fields.putAll(missing);
-        Optional<Workload> fallback = readSpec(new Value.Mapping(entry.at(), fields), workload.key().namespace());
+        List<Workload> fallback = readSpec(new Value.Mapping(entry.at(), fields), workload.key().namespace());
         if (fallback.isEmpty()) {
             return Optional.empty();
         }
         if (!missing.isEmpty()) {
             return Optional.of(workload);
         }
-        Optional<WorkloadSpec> spec = fallback.get().spec();
+        Optional<WorkloadSpec> spec = fallback.getFirst().spec();
         return Optional.of(new Workload(workload.key(), workload.origin(), spec, workload.reference()));
     }
 

@@ -16,7 +16,7 @@ import java.util.UUID;
  * @param concurrencyPolicy only {@link ConcurrencyPolicy#Forbid} guarantees that runs never overlap
  */
 public record CronJobSpec(@Inline PodTemplate template,
-        @Field(doc = "The schedule: five cron fields, or a macro such as @hourly.", presence = Field.Presence.REQUIRED, format = Format.CRON) String schedule,
+        @Field(doc = "The schedule: five cron fields, a macro such as @hourly, or @manual for a job that runs only on demand.", presence = Field.Presence.REQUIRED, format = Format.CRON) String schedule,
         @Field(doc = "Time zone of the schedule, such as Europe/Berlin; the controller's by default.", format = Format.TIME_ZONE) Optional<String> timeZone,
         @Field(doc = "What happens when a run is due while the previous one is still active.", byDefault = "Forbid") ConcurrencyPolicy concurrencyPolicy,
         @Inline RunLimits limits,

@@ -1,14 +1,19 @@
 package dev.highlander.resources;
 
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.placement.Affinity;
 import dev.highlander.resources.placement.Toleration;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Probe;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,7 +46,7 @@ public record PodTemplate(
         @Field(doc = "Whether the kubelet restarts a container that has exited. The default is Never for a process. For a cron job it is OnFailure, which applies only to pods with init containers, an emptyDir or an ephemeral volume. Other kinds always restart.") Optional<RestartPolicy> restartPolicy,
         @Field(doc = "Ports of the main container.", max = 100, listKey = "name") List<Port> ports,
         @Field(doc = "Additional containers.", max = 20, listKey = "name") List<Sidecar> sidecars,
-        @Field(doc = "The time between SIGTERM and SIGKILL.", byDefault = "30s", format = Format.DURATION, aliases = "gracePeriod") Duration terminationGracePeriod,
+        @Field(doc = "The time between the stop signal and SIGKILL.", byDefault = "30s", format = Format.DURATION, aliases = "gracePeriod") Duration terminationGracePeriod,
         @Field(doc = "The main container's security context.") Optional<SecurityContext> securityContext,
         @Field(doc = "ServiceAccount of the pods; the namespace's default one if unset.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
         @Field(doc = "Secrets with credentials for the image registries.", max = 100, listKey = "name") List<PullSecret> imagePullSecrets,
@@ -55,7 +60,27 @@ public record PodTemplate(
         @Field(doc = "A file of a host program's variables, in the syntax of systemd's EnvironmentFile. It is read at each start, and `env` overrides it.", format = Format.ABSOLUTE_PATH) Optional<String> envFile,
         @Field(doc = "The directory in which the program starts; by default the image's, or the home of a host program's account.", format = Format.ABSOLUTE_PATH) Optional<String> workingDir,
         @Field(doc = "Lets a host program run on any live server of a shared store, and never on two at once. It is stopped when it cannot prove that it is the only copy.") Optional<Boolean> failover,
-        @Field(doc = "The server of a host program. With `failover` it runs elsewhere while that server is away; otherwise it waits.", format = Format.SUBDOMAIN) Optional<String> server) {
+        @Field(doc = "The server of a host program. With `failover` it runs elsewhere while that server is away; otherwise it waits.", format = Format.SUBDOMAIN) Optional<String> server,
+        @Field(doc = "The main container's liveness probe. If it fails, the program is stopped and restarted.") Optional<Probe> livenessProbe,
+        @Field(doc = "The main container's readiness probe. The workload is healthy only while it passes.") Optional<Probe> readinessProbe,
+        @Field(doc = "The main container's startup probe. The other probes wait until it has passed.") Optional<Probe> startupProbe,
+        @Field(doc = "The main container's `postStart` and `preStop` hooks, and its `stopSignal`, such as SIGQUIT.") Optional<Lifecycle> lifecycle) {
+    /** Creates an instance without probes and {@code lifecycle}. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
+            List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars, Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName, List<PullSecret> imagePullSecrets, List<Toleration> tolerations,
+            Optional<Affinity> affinity, boolean suspend, Optional<PodTemplateSpec> template, Optional<Guard> guard,
+            Optional<Boolean> restartOnChange, Optional<String> user, Optional<String> envFile,
+            Optional<String> workingDir, Optional<Boolean> failover, Optional<String> server) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, template, guard, restartOnChange,
+                user, envFile, workingDir, failover, server, Optional.empty(), Optional.empty(), Optional.empty(),
+                Optional.empty());
+    }
 
     /** Creates an instance without {@code failover} and {@code server}. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
@@ -193,18 +218,36 @@ public record PodTemplate(
         return copy(changes -> changes.guard = other);
     }
 
+    /** Returns the template of one of the {@code copies} of the process with this name. */
+    PodTemplate asCopy(String name, int number) {
+        return copy(changes -> {
+            changes.env = plus(env, Copies.VARIABLE, Integer.toString(number));
+            changes.labels = plus(labels, Copies.LABEL, name);
+        });
+    }
+
+    private static Map<String, String> plus(Map<String, String> map, String key, String value) {
+        Map<String, String> more = new LinkedHashMap<>(map);
+        more.put(key, value);
+        return Collections.unmodifiableMap(more);
+    }
+
     /** The only place that copies a template. An older constructor would compile here too, so SpecCopyTest checks it. */
     private PodTemplate copy(Consumer<Changes> edit) {
         Changes changes = new Changes(this);
         edit.accept(changes);
-        return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
+        return new PodTemplate(image, script, command, args, changes.env, envFrom, resources, configMaps, secrets,
+                changes.labels,
                 changes.annotations, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod,
                 securityContext, serviceAccountName, imagePullSecrets, tolerations, affinity, changes.suspend, template,
-                changes.guard, restartOnChange, user, envFile, workingDir, changes.failover, changes.server);
+                changes.guard, restartOnChange, user, envFile, workingDir, changes.failover, changes.server,
+                livenessProbe, readinessProbe, startupProbe, lifecycle);
     }
 
     /** The components in which a copy can differ. */
     private static final class Changes {
+        Map<String, String> env;
+        Map<String, String> labels;
         Map<String, String> annotations;
         boolean suspend;
         Optional<Guard> guard;
@@ -212,6 +255,8 @@ public record PodTemplate(
         Optional<String> server;
 
         Changes(PodTemplate original) {
+            env = original.env;
+            labels = original.labels;
             annotations = original.annotations;
             suspend = original.suspend;
             guard = original.guard;

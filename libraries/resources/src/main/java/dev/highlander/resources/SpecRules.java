@@ -44,6 +44,7 @@ final class SpecRules {
     boolean check(String name, WorkloadSpec spec) {
         PodTemplate template = spec.template();
         HostProgramRules.check(spec, this::refuse);
+        new ProbeRules(this::refuse).check(template);
         checkPodTemplate(template);
         checkCommand(template);
         checkLabels(template);
@@ -97,6 +98,10 @@ final class SpecRules {
             refuse("retryDelay", Spans.format(cron.retryDelay().get()),
                     "a pod with init containers, an emptyDir or an ephemeral volume restarts in place, with Kubernetes'"
                             + " own delays; set `restartPolicy: Never` to give each attempt a new pod");
+        }
+        if (cron.jitter().isPresent() && cron.schedule().equals(CrontabSyntax.MANUAL)) {
+            refuse("jitter", Spans.format(cron.jitter().get()),
+                    "a job with `@manual` has no scheduled time to delay; remove it");
         }
         cron.jitter().ifPresent(jitter -> CrontabSyntax.shortestInterval(cron.schedule())
                 .filter(interval -> jitter.compareTo(interval) >= 0)

@@ -3,10 +3,12 @@ package dev.highlander.resources;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.resources.document.JsonDocument;
 import dev.highlander.resources.document.Location;
+import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,7 +19,7 @@ public final class WorkloadReader {
     private WorkloadReader() {}
 
     /**
-     * Reads an entry of a list under {@code workloads} in a config file.
+     * Reads an entry of a list under {@code workloads} in a config file. An entry with {@code copies} needs {@link #allFromConfig}.
      *
      * @param path the entry's field path, such as {@code workloads.processes[0]}
      * @param namespace the default namespace
@@ -25,6 +27,18 @@ public final class WorkloadReader {
      * @return the workload; empty if it is invalid
      */
     public static Optional<Workload> fromConfig(WorkloadKind kind, Value entry, String path, String namespace,
+            Problems problems) {
+        Value copies = entry.member("copies").orElse(null);
+        if (copies != null) {
+            problems.add(
+                    Problem.error(copies.at(), path + ".copies", copies.describe(), "expected a single workload here"));
+            return Optional.empty();
+        }
+        return allFromConfig(kind, entry, path, namespace, problems).stream().findFirst();
+    }
+
+    /** Like {@link #fromConfig}, and expands a process with {@code copies}. The list is empty if the entry is invalid. */
+    public static List<Workload> allFromConfig(WorkloadKind kind, Value entry, String path, String namespace,
             Problems problems) {
         return new ConfigEntryReader(kind, path, namespace, problems).read(entry);
     }

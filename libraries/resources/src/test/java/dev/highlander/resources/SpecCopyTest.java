@@ -27,6 +27,7 @@ class SpecCopyTest {
         PodTemplate template = filled(PodTemplate.class);
         assertThat(differences(template, template.with(false, Map.of("a", "b"))))
                 .containsExactly("annotations", "suspend");
+        assertThat(differences(template, template.asCopy("worker", 1))).containsExactly("env", "labels");
         assertThat(differences(template, template.withGuard(Optional.empty()))).containsExactly("guard");
         assertThat(differences(template, template.withoutFailover())).containsExactly("guard", "failover", "server");
     }

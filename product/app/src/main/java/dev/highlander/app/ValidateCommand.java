@@ -1,6 +1,7 @@
 package dev.highlander.app;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.cron.internal.TimeZones;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
@@ -143,6 +144,9 @@ final class ValidateCommand implements Runnable {
     }
 
     private String nextTimes(CronJobSpec cron, Duration delay) {
+        if (cron.schedule().equals(CrontabSyntax.MANUAL)) {
+            return " runs on demand";
+        }
         ZoneId zone = cron.timeZone().map(ZoneId::of).orElseGet(ZoneId::systemDefault);
         WallClockSchedule schedule = new WallClockSchedule(cron.schedule(), zone);
         List<String> times = Stream

@@ -1,18 +1,27 @@
 package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadReader;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.document.YamlDocument;
+import dev.highlander.resources.internal.StopSignals;
 import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.kinds.cron.Backfill;
+import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.render.PodTemplates;
@@ -21,6 +30,8 @@ import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.render.Safeguards;
 import dev.highlander.workloads.render.WorkloadGuard;
 import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -30,12 +41,14 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -120,8 +133,57 @@ class HostWorkloadsTest {
     }
 
     @Test
+    void theNodeCanSendEveryStopSignalThatIsAccepted() {
+        assertThat(Stream.of(HostSignal.values()).filter(HostSignal::canStop).map(signal -> "SIG" + signal))
+                .containsExactlyElementsOf(StopSignals.OF_HOST_PROGRAMS);
+    }
+
+    @Test
+    void shortProbesAndHooksReplaceThoseOfTheTemplate() {
+        Pod pod = (Pod) render(WorkloadKind.PROCESS, """
+                livenessProbe: {tcpSocket: {port: 1}}, lifecycle: {stopSignal: SIGQUIT, preStop: {sleep: {seconds: 1}}},
+                template: {spec: {containers: [{name: main, livenessProbe: {exec: {command: [a]}},
+                  lifecycle: {postStart: {exec: {command: [b]}}, preStop: {exec: {command: [c]}}}}]}}""");
+        Container main = pod.getSpec().getContainers().getFirst();
+        assertThat(main.getLivenessProbe().getExec()).isNull();
+        assertThat(main.getLifecycle().getPreStop().getExec()).isNull();
+        assertThat(main.getLifecycle().getPostStart()).isNotNull();
+        assertThat(HostProgram.of(pod.getSpec(), main)).map(HostProgram::stopSignal).contains(HostSignal.QUIT);
+    }
+
+    @Test
+    void everyVariableOfACopyCanReferToItsNumber() {
+        Problems problems = new Problems();
+        Value entry = YamlDocument
+                .read("test", "{name: w, copies: 1, command: [a], env: {A: $(HIGHLANDER_COPY)}}", problems)
+                .orElseThrow();
+        Workload copy = WorkloadReader.allFromConfig(WorkloadKind.PROCESS, entry, "entry", "default", problems)
+                .getFirst();
+        Pod pod = (Pod) Renderer.desired(copy, IDENTITY).getFirst().object();
+        assertThat(pod.getSpec().getContainers().getFirst().getEnv()).map(EnvVar::getName).startsWith("HIGHLANDER_COPY",
+                "A");
+    }
+
+    @Test
+    void aJobOnDemandIsNeverDueAndHasNoBackfill() {
+        CronJob cron = (CronJob) render(WorkloadKind.CRON_JOB, "schedule: '@manual', timeZone: Europe/Berlin");
+        cron.setStatus(new CronJobStatus());
+        Instant longAgo = NOW.minus(Duration.ofDays(3000));
+        RunHistory history = RunHistory.EMPTY
+                .with(new RunHistory.Schedule(cron.getSpec().getSchedule(), "Europe/Berlin", longAgo.toString(), ""));
+        CronState state = new CronState(cron, List.of(), List.of(), history, Set.of(), NOW, ZoneOffset.UTC);
+
+        assertThat(state.nextTime()).isEmpty();
+        assertThat(CronRules.decide(state)).isEmpty();
+        assertThat(CronStrategy.details(cron)).containsEntry("schedule", "@manual");
+        assertThatIllegalArgumentException().isThrownBy(() -> Backfill.of(state, longAgo, NOW, false))
+                .withMessageContaining("on demand");
+    }
+
+    @Test
     void aPodThatHasANodeHasNoSchedulingError() {
-        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "args: []")).editSpec().withNodeName("one").endSpec()
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "args: []")).editSpec().withNodeName("one")
+                .endSpec()
                 .withNewStatus().addNewCondition().withType("PodScheduled").withStatus("False")
                 .withMessage("untolerated taint").endCondition().endStatus().build();
         assertThat(new PodFacts(pod).lastError()).isEmpty();

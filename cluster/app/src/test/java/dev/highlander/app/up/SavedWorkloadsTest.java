@@ -32,6 +32,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers with files of their own on one API server. {@code scripts/three-servers --deployments} runs real ones. */
 class SavedWorkloadsTest {
@@ -133,6 +135,29 @@ class SavedWorkloadsTest {
         assertThat(names(one)).containsExactly("a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"copies: 2", "copies: null", "lifecycle: {}", "livenessProbe: {tcpSocket: {port: 1}}"})
+    void aNewFieldIsNotSavedUntilEveryServerCanReadIt(String field) throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        setVersion("two", "0.9.0");
+        assertThat(deploy(one, "one", "shop.yaml", "new, " + field))
+                .contains("`" + field.split(":", -1)[0] + "` needs version 0.10.0", "upgrade or remove two");
+        assertThat(one.deploy(Set.of("shop.yaml"), true, true)).as("with --force").isPresent();
+        assertThat(names(one)).containsExactly("old");
+
+        setVersion("two", "0.10.0-SNAPSHOT");
+        assertThat(one.deploy(Set.of("shop.yaml"), false, true)).isEmpty();
+        assertThat(names(one)).isNotEmpty().allMatch(name -> name.startsWith("new"));
+    }
+
+    @Test
+    void copiesAreSavedOnceAndReadAsTheirFileWas() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        assertThat(deploy(one, "one", "shop.yaml", "worker, copies: 3")).isEmpty();
+        assertThat(deploy(one, "one", "shop.yaml", "worker, copies: 2")).isEmpty();
+        assertThat(start("two").current().workloads()).hasSize(2).isEqualTo(load("one").config().workloads());
+    }
+
     @Test
     void aStartFromTheFallbackCopySavesNothing() throws IOException {
         write("one", "shop.yaml", "old");
@@ -155,6 +180,11 @@ class SavedWorkloadsTest {
         assertThat(two.beginTerm()).isTrue();
         assertThat(names(two)).containsExactly("new");
         assertThat(names(start("two"))).containsExactly("old");
+    }
+
+    private void setVersion(String server, String version) {
+        client.nodes().withName(server).editStatus(node -> node.edit().withNewStatus().withNewNodeInfo()
+                .withKubeletVersion("v1.34.0+highlander-" + version).endNodeInfo().endStatus().build());
     }
 
     /** Returns the first, which leads. The second is off. */

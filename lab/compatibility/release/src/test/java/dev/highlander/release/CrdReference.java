@@ -16,7 +16,9 @@ final class CrdReference {
     private static final List<String> COLUMNS = List.of("field", "type", "default", "meaning");
     /** Kubernetes documents these types. */
     private static final Map<String, String> OPAQUE = Map.of("spec.template", "PodTemplateSpec", "spec.affinity",
-            "Affinity", "spec.workers.template", "PodTemplateSpec");
+            "Affinity", "spec.workers.template", "PodTemplateSpec", "spec.livenessProbe", "Probe",
+            "spec.readinessProbe", "Probe",
+            "spec.startupProbe", "Probe", "spec.lifecycle", "Lifecycle");
 
     private CrdReference() {}
 

@@ -23,6 +23,11 @@ import java.util.stream.Stream;
  * Converts cron expressions from crontab syntax to the syntax of Kubernetes, and explains why an expression is invalid.
  */
 public final class CrontabSyntax {
+    /** The schedule of a job that runs only on demand. */
+    public static final String MANUAL = "@manual";
+
+    /** Stands for {@link #MANUAL} in a CronJob: dates that do not exist, in a form that nobody writes by mistake. */
+    private static final String NEVER = "0 0 31 2,4 *";
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final List<Field> FIELDS = List.of(new Field("minute", 0, 59, List.of()),
             new Field("hour", 0, 23, List.of()),
@@ -39,8 +44,16 @@ public final class CrontabSyntax {
 
     private CrontabSyntax() {}
 
-    /** The schedule with Sunday as 0, because Kubernetes rejects 7. A schedule that Kubernetes accepts is returned unchanged. */
+    /** A CronJob's schedule as it is shown to users. */
+    public static String forUsers(String schedule) {
+        return NEVER.equals(schedule) ? MANUAL : schedule;
+    }
+
+    /** The schedule without {@code @manual} and with Sunday as 0. A schedule that Kubernetes accepts is returned unchanged. */
     public static String forKubernetes(String schedule) {
+        if (schedule.equals(MANUAL)) {
+            return NEVER;
+        }
         List<String> fields = fields(schedule);
         if (fields.size() != FIELDS.size() || !fields.get(WEEKDAY).contains("7") || parses(schedule)) {
             return schedule;
@@ -74,7 +87,7 @@ public final class CrontabSyntax {
                     "expected an interval in hours, minutes and seconds, such as `@every 1h30m`; a day is `24h`";
                 default ->
                     "expected one of the macros " + String.join(", ", new TreeSet<>(CronSchedule.MACROS.keySet()))
-                            + ", or an interval such as `@every 1m`";
+                            + ", an interval such as `@every 1m`, or `@manual`";
             };
         }
         if (fields.size() != FIELDS.size()) {

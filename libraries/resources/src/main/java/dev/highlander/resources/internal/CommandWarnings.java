@@ -17,8 +17,9 @@ final class CommandWarnings {
     static List<SpecWarnings.Warning> of(PodTemplate pod) {
         List<SpecWarnings.Warning> warnings = new ArrayList<>();
         if (pod.script().isEmpty() && pod.command().size() == 1 && pod.command().getFirst().strip().contains(" ")) {
-            warnings.add(new SpecWarnings.Warning("command", "its only word contains a space, and is taken as the name of a file;"
-                    + " write each argument as an element of its own, or use `script`"));
+            warnings.add(new SpecWarnings.Warning("command",
+                    "its only word contains a space, and is taken as the name of a file;"
+                            + " write each argument as an element of its own, or use `script`"));
         }
         if (pod.envFrom().isEmpty() && pod.template().isEmpty()) {
             for (Map.Entry<String, String> variable : pod.env().entrySet()) {
@@ -39,6 +40,9 @@ final class CommandWarnings {
 
     /** A container may also refer to the variables of Services. */
     private static boolean staysUnexpanded(PodTemplate pod, String name, String inVariable) {
+        if (name.equals(Copies.VARIABLE)) {
+            return false;
+        }
         return pod.env().containsKey(name) ? name.compareTo(inVariable) >= 0 : pod.isHostProgram();
     }
 }

@@ -66,6 +66,7 @@ public final class SpecWarnings {
 
     private void checkPod(PodTemplate pod) {
         pod.script().map(ScriptWarnings::of).ifPresent(warnings::addAll);
+        StopSignals.warning(pod).ifPresent(warnings::add);
         if (pod.isHostProgram() && !pod.isPlainProcess()) {
             warn("guard", "makes this host program a container: it sees no other process, `systemctl` and mail do not"
                     + " work, its background processes are killed, and the defaults are `backoffLimit: 6` and"

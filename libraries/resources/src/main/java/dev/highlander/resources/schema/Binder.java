@@ -6,7 +6,6 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -89,6 +88,8 @@ public final class Binder {
             case "timeout" -> List.of("activeDeadlineSeconds");
             case "retries" -> List.of("backoffLimit", "maxRestarts");
             case "volumes", "volumeMounts" -> List.of("template");
+            case "numprocs" -> List.of("copies");
+            case "stopsignal", "stopSignal" -> List.of("lifecycle");
             case "directory", "cwd" -> List.of("workingDir");
             default -> List.of();
         };
@@ -166,7 +167,8 @@ public final class Binder {
         String byDefault = field.field().byDefault();
         return switch (kind) {
             case Shape.Kind.Maybe ignored -> Optional.of(Optional.empty());
-            case Shape.Kind.Template ignored -> Optional.of(new PodTemplateSpec());
+            case Shape.Kind.Model model ->
+                ModelReader.read(model.type(), new Value.Mapping(at, Map.of()), path, problems);
             case Shape.Kind.Many ignored -> Optional.of(List.of());
             case Shape.Kind.Texts ignored -> Optional.of(Map.of());
             case Shape.Kind.Nested nested -> build(nested.shape(), new Value.Mapping(at, Map.of()), path);
@@ -184,7 +186,7 @@ public final class Binder {
                 yield inner.isPresent() ? Optional.of(inner) : inner;
             }
             case Shape.Kind.Nested nested -> record(nested.shape(), value, path);
-            case Shape.Kind.Template ignored -> PodTemplateReader.read(value, path, problems);
+            case Shape.Kind.Model model -> ModelReader.read(model.type(), value, path, problems);
             case Shape.Kind.Many many -> list(field, many.element(), value, path);
             case Shape.Kind.Texts ignored -> texts(field, value, path);
             case Shape.Kind.Text ignored when value instanceof Value.Mapping ->

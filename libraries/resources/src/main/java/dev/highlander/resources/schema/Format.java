@@ -52,7 +52,7 @@ public enum Format {
     DURATION("^([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$", 32, "expected a duration such as `30s`, `5m` or `1h30m`",
             text -> Spans.parse(text).isPresent()),
     /** Five fields of cron, one of its macros, or an interval. */
-    CRON("^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\\s]+([ \\t]+[^\\s]+){4})$",
+    CRON("^(@(yearly|annually|monthly|weekly|daily|midnight|hourly|manual)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\\s]+([ \\t]+[^\\s]+){4})$",
             256,
             "expected a cron schedule of five fields such as `*/5 * * * *`, or `@hourly`", CrontabSyntax::isValid),
     /** A time zone of the IANA database. */

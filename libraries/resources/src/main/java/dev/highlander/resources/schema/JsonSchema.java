@@ -71,7 +71,7 @@ public final class JsonSchema {
         return switch (kind) {
             case Shape.Kind.Maybe maybe -> property(field, maybe.kind());
             case Shape.Kind.Nested nested -> object(nested.shape());
-            case Shape.Kind.Template ignored -> PodTemplateSchema.SCHEMA.deepCopy();
+            case Shape.Kind.Model model -> ModelSchema.shared(model.type()).deepCopy();
             case Shape.Kind.Many many -> array(field, many);
             case Shape.Kind.Texts ignored -> {
                 ObjectNode map = typed("object");

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.KubernetesResource;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class RecordWriter {
                 map.forEach((name, text) -> texts.put((String) name, (String) text));
                 yield Optional.of(texts);
             }
-            case PodTemplateSpec template -> Optional.of(PodTemplateReader.MAPPER.valueToTree(template));
+            case KubernetesResource model -> Optional.of(ModelReader.MAPPER.valueToTree(model));
             case Boolean flag -> Optional.of(JSON.booleanNode(flag));
             case Integer number -> Optional.of(JSON.numberNode(number));
             case Long number -> Optional.of(JSON.numberNode(number));

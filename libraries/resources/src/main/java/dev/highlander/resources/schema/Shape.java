@@ -1,6 +1,6 @@
 package dev.highlander.resources.schema;
 
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.KubernetesResource;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -103,7 +103,8 @@ final class Shape {
 
         record Texts() implements Kind {}
 
-        record Template() implements Kind {}
+        /** One of Kubernetes' own types. */
+        record Model(Class<?> type) implements Kind {}
 
         record Maybe(Kind kind) implements Kind {}
     }
@@ -159,8 +160,8 @@ final class Shape {
         if (type == Duration.class) {
             return new Kind.Span();
         }
-        if (type == PodTemplateSpec.class) {
-            return new Kind.Template();
+        if (KubernetesResource.class.isAssignableFrom(type)) {
+            return new Kind.Model(type);
         }
         if (type.isEnum()) {
             return new Kind.Choice((Class<? extends Enum<?>>) type);

@@ -10,6 +10,7 @@ import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
 import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.ServiceSpec;
@@ -246,7 +247,7 @@ public final class WorkloadDetails {
 
     private static WorkloadDetail.Cron cron(CronState state) {
         boolean suspended = CronState.isSuspended(state.cron());
-        return new WorkloadDetail.Cron(state.cron().getSpec().getSchedule(),
+        return new WorkloadDetail.Cron(CrontabSyntax.forUsers(state.cron().getSpec().getSchedule()),
                 requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
                 state.nextTime().filter(_ -> !suspended),
                 state.runs().reversed().stream().map(WorkloadDetails::run).toList(),

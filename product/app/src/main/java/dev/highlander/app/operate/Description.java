@@ -2,6 +2,7 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.workloads.internal.guard.pod.Durations;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.PrintWriter;
@@ -177,8 +178,12 @@ final class Description {
     }
 
     private void cron(JsonNode cron) {
-        field("Schedule", text(cron, "schedule") + " (" + text(cron, "timeZone") + ")");
-        field("Next run", time(cron, "next", cron.path("suspended").asBoolean() ? "none, suspended" : "none"));
+        if (text(cron, "schedule").equals(CrontabSyntax.MANUAL)) {
+            field("Schedule", "on demand");
+        } else {
+            field("Schedule", text(cron, "schedule") + " (" + text(cron, "timeZone") + ")");
+            field("Next run", time(cron, "next", cron.path("suspended").asBoolean() ? "none, suspended" : "none"));
+        }
         if (cron.hasNonNull("backlog")) {
             backlog(cron.path("backlog"));
         }

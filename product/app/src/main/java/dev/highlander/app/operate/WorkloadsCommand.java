@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.cron.internal.CrontabSyntax;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.InstantSource;
@@ -132,7 +133,10 @@ public final class WorkloadsCommand extends ConsoleCommand {
     }
 
     private static String phase(JsonNode workload) {
-        return workload.path("phase").asText() + (workload.at("/details/paused").asBoolean() ? ",Paused" : "");
+        String phase = workload.path("phase").asText();
+        boolean onDemand = phase.equals("Scheduled")
+                && workload.at("/details/schedule").asText().equals(CrontabSyntax.MANUAL);
+        return (onDemand ? "OnDemand" : phase) + (workload.at("/details/paused").asBoolean() ? ",Paused" : "");
     }
 
     private List<String> head() {

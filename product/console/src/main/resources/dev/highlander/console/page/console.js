@@ -34,6 +34,7 @@ const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== 
 const suspendedBy = ({ details: d }) => (d.suspendedBy ? h('span', { class: 'note author' }, `suspended by ${d.suspendedBy}`) : '');
 
 function schedule({ schedule: text, suspend, nextScheduleTime }) {
+  if (text === '@manual') return 'on demand';
   const next = nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : '';
   return [text ? h('code', { class: 'name' }, text) : 'not scheduled', ' ', h('span', { class: 'note' }, suspend ? 'suspended' : next)];
 }

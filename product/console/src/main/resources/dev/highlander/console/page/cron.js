@@ -74,7 +74,7 @@ function schedule({ schedule: text, timeZone, suspended, next, backlog }) {
     h('dl', { class: 'facts' },
       fact('Schedule', h('code', {}, text), { more: timeZone }),
       next ? fact('Next run', sinceText(next, 'in'), { more: [timestamp(next), ` in your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}`] })
-        : fact('Next run', suspended ? 'suspended' : 'none'),
+        : fact('Next run', text === '@manual' ? 'on demand' : suspended ? 'suspended' : 'none'),
       fact('Last success', sinceText(workload.details.lastSuccessTime, 'ago'))),
     backlog ? h('p', { class: `cause ${backlog.failures.length ? 'bad' : ''}`, id: 'backlog' }, `Backlog: ${backlog.summary}`,
       backlog.next ? ['. Next: ', timestamp(backlog.next)] : '') : '',

@@ -7,6 +7,7 @@ import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardSnapshot;
@@ -45,6 +46,8 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
         KindStrategy strategy = KindStrategies.of(key);
         Plan plan = Planner.plan(snapshot, strategy);
         Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
+        snapshot.rendering().map(rendering -> rendering.spec().template().labels().get(Copies.LABEL))
+                .ifPresent(entry -> details.put("copyOf", entry));
         String note = note(snapshot, plan);
         if (!note.isEmpty()) {
             details.put("note", note);

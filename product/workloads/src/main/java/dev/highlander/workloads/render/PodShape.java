@@ -9,6 +9,7 @@ import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.Script;
 import dev.highlander.resources.Sidecar;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.RecordWriter;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Container;
@@ -34,6 +35,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,10 +107,15 @@ final class PodShape {
     PodTemplateSpec pod(RestartPolicy policy) {
         ObjectMeta metadata = new ObjectMetaBuilder().withLabels(podLabels()).withAnnotations(annotations()).build();
         PodTemplateSpec pod = new PodTemplateSpec(metadata, renderSpec(policy));
-        if (template.template().isEmpty()) {
-            return pod;
+        if (template.template().isPresent()) {
+            pod = TemplateMerge.merge(template.template().get(), pod);
         }
-        return TemplateMerge.merge(template.template().get(), pod);
+        if (template.labels().containsKey(Copies.LABEL)) {
+            // A variable can refer only to earlier ones.
+            PodTemplates.main(pod).getEnv()
+                    .sort(Comparator.comparing(variable -> !Copies.VARIABLE.equals(variable.getName())));
+        }
+        return pod;
     }
 
     private PodSpec renderSpec(RestartPolicy policy) {
@@ -150,6 +157,10 @@ final class PodShape {
             main.withReadinessProbe(health.get().readiness());
             main.withLivenessProbe(health.get().liveness());
         }
+        template.startupProbe().ifPresent(main::withStartupProbe);
+        template.readinessProbe().ifPresent(main::withReadinessProbe);
+        template.livenessProbe().ifPresent(main::withLivenessProbe);
+        template.lifecycle().ifPresent(main::withLifecycle);
         return main.build();
     }
 

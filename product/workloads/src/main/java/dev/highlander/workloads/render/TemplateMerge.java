@@ -19,7 +19,7 @@ final class TemplateMerge {
     private static final int DEFAULT_GRACE_SECONDS = 30;
     /** Fields of which a mixture would be invalid or meaningless. */
     private static final Set<String> ATOMIC = Set.of("command", "args", "startupProbe", "readinessProbe",
-            "livenessProbe", "seccompProfile", "nodeSelectorTerms");
+            "livenessProbe", "postStart", "preStop", "seccompProfile", "nodeSelectorTerms");
 
     private TemplateMerge() {}
 

@@ -59,6 +59,10 @@ class EveryFieldTest {
         EXAMPLES.put("affinity",
                 "{nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: "
                         + "[{key: zone, operator: Exists}]}]}}}");
+        EXAMPLES.put("livenessProbe", "{exec: {command: [alive]}}");
+        EXAMPLES.put("readinessProbe", "{httpGet: {port: 80}}");
+        EXAMPLES.put("startupProbe", "{tcpSocket: {port: 80}}");
+        EXAMPLES.put("lifecycle", "{preStop: {sleep: {seconds: 1}}}");
         EXAMPLES.put("suspend", "true");
         EXAMPLES.put("schedule", "'5 * * * *'");
         EXAMPLES.put("timeZone", "Europe/Berlin");

@@ -62,6 +62,9 @@ final class SavedFormat {
             ArrayNode entries = files.addObject().put("name", file.name()).put("source", file.source())
                     .putArray("workloads");
             for (WorkloadFile.Entry entry : file.entries()) {
+                if (entry.isLaterCopy()) {
+                    continue;
+                }
                 WorkloadKey key = entry.workload().key();
                 entries.addObject().put("kind", key.kind().resourceKind()).put("line", entry.fields().at().line())
                         .put("column", entry.fields().at().column())
@@ -106,7 +109,7 @@ final class SavedFormat {
                 WorkloadKind kind = WorkloadKind.ofResourceKind(stored.path("kind").asText())
                         .orElseThrow(() -> new IOException(at + ": unknown kind of workload"));
                 lists.readEntry(kind, value(stored.required("fields"), at), "workloads." + kind.configList())
-                        .ifPresent(entry -> {
+                        .forEach(entry -> {
                             entries.add(entry);
                             savedAt.put(entry.workload().key(),
                                     Instant.ofEpochMilli(stored.required("savedAt").asLong()));

@@ -14,17 +14,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What the registered servers report of their config files, in an annotation of each Node. Immutable. */
 public final class ServerReports {
     private static final String PREFIX = "workloads.highlander.plexobject.io/";
-    private static final Pattern OLD_VERSION = Pattern.compile("\\+highlander-0\\.[0-8]\\.");
+    private static final Pattern MINOR_VERSION = Pattern.compile("\\+highlander-0\\.([0-9]{1,4})\\.");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String annotation;
     private final Set<String> nodes = new TreeSet<>();
-    private final Set<String> oldServers = new TreeSet<>();
+    /** The N of each server's version 0.N. */
+    private final Map<String, Integer> minorVersions = new TreeMap<>();
     private final Map<String, Report> reports = new TreeMap<>();
 
     /**
@@ -59,10 +61,8 @@ public final class ServerReports {
             String name = node.getMetadata().getName();
             String report = node.getMetadata().getAnnotations().get(annotation);
             nodes.add(name);
-            if (node.getStatus() != null && node.getStatus().getNodeInfo() != null
-                    && OLD_VERSION.matcher(String.valueOf(node.getStatus().getNodeInfo().getKubeletVersion())).find()) {
-                oldServers.add(name);
-            } else if (report != null) {
+            minorVersions.put(name, minorVersion(node));
+            if (report != null && minorVersion(node) >= 9) {
                 reports.put(name, Report.parse(report));
             }
         }
@@ -102,9 +102,24 @@ public final class ServerReports {
         return peers;
     }
 
-    /** The others that are older than 0.9.0. Just after its upgrade, a server's own Node still has the old version. */
+    /** The others that are older than 0.9.0, and so do not know saved workloads. */
     List<String> oldServersBeside(String server) {
-        return oldServers.stream().filter(name -> !name.equals(server)).toList();
+        return olderThan(9, server);
+    }
+
+    /** The others that are older than 0.{@code minor}.0. Just after its upgrade, a server's own Node still has the old version. */
+    List<String> olderThan(int minor, String server) {
+        return minorVersions.entrySet().stream().filter(other -> other.getValue() < minor).map(Map.Entry::getKey)
+                .filter(name -> !name.equals(server)).toList();
+    }
+
+    /** Version 1.0 or later counts as newer than all others, and so does a Node that is no server. */
+    private static int minorVersion(Node node) {
+        if (node.getStatus() == null || node.getStatus().getNodeInfo() == null) {
+            return Integer.MAX_VALUE;
+        }
+        Matcher version = MINOR_VERSION.matcher(String.valueOf(node.getStatus().getNodeInfo().getKubeletVersion()));
+        return version.find() ? Integer.parseInt(version.group(1)) : Integer.MAX_VALUE;
     }
 
     /** The report of a former leader is enough, because each later one reads the set before it acts. */
@@ -122,6 +137,6 @@ public final class ServerReports {
 
     /** Changes with a report or a registration, but not with a heartbeat. */
     String fingerprint() {
-        return nodes + " " + oldServers + " " + reports;
+        return nodes + " " + minorVersions + " " + reports;
     }
 }

@@ -322,6 +322,15 @@ public final class SharedWorkloads implements WorkloadSupply {
             saveFailure = local.truncation().orElseThrow().problem().toString();
             return false;
         }
+        Set<String> newFields = NewFields
+                .in(next.files().stream().filter(file -> save.files().contains(file.name())).toList());
+        List<String> older = reports.olderThan(10, server.name);
+        if (!newFields.isEmpty() && !older.isEmpty()) {
+            saveFailure = "`" + String.join("`, `", newFields)
+                    + "` needs version 0.10.0 on every server; first upgrade or remove "
+                    + String.join(", ", older);
+            return false;
+        }
         try {
             secret.replace(next);
         } catch (IOException e) {

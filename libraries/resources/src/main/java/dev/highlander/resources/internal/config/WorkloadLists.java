@@ -8,6 +8,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.Binder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +16,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Parses and validates the {@code workloads} sections of a set of files, which have one list for each kind of workload. Names are unique, and limited in number, across the set.
@@ -26,6 +26,8 @@ public final class WorkloadLists {
     private final String namespace;
     private final Problems problems;
     private final Map<WorkloadKey, String> seen = new HashMap<>();
+    /** The entries with {@code copies}, by the key that they would have without. */
+    private final Map<WorkloadKey, String> copied = new HashMap<>();
     private final Map<WorkloadKind, Integer> counts = new EnumMap<>(WorkloadKind.class);
 
     public WorkloadLists(String namespace, Problems problems) {
@@ -56,9 +58,14 @@ public final class WorkloadLists {
         switch (list) {
             case Value.Sequence sequence when counts.getOrDefault(kind, 0)
                     + sequence.items().size() <= MOST_WORKLOADS -> {
-                counts.merge(kind, sequence.items().size(), Integer::sum);
                 for (int i = 0; i < sequence.items().size(); i++) {
-                    readEntry(kind, sequence.items().get(i), path + "[" + i + "]").ifPresent(entries::add);
+                    List<WorkloadFile.Entry> read = readEntry(kind, sequence.items().get(i), path + "[" + i + "]");
+                    if (counts.merge(kind, Math.max(1, read.size()), Integer::sum) > MOST_WORKLOADS) {
+                        problems.add(Problem.missing(sequence.items().get(i).at(), path,
+                                "expected at most " + MOST_WORKLOADS + " workloads, counting each copy"));
+                        return;
+                    }
+                    entries.addAll(read);
                 }
             }
             case Value.Sequence ignored ->
@@ -71,18 +78,41 @@ public final class WorkloadLists {
         }
     }
 
-    /** Returns one entry, unless it is invalid or its name is taken. */
-    public Optional<WorkloadFile.Entry> readEntry(WorkloadKind kind, Value entry, String path) {
-        Workload workload = WorkloadReader.fromConfig(kind, entry, path, namespace, problems).orElse(null);
-        if (workload == null) {
-            return Optional.empty();
+    /** Returns an entry's workload or its copies; none if the entry is invalid or a name is taken. */
+    public List<WorkloadFile.Entry> readEntry(WorkloadKind kind, Value entry, String path) {
+        List<Workload> workloads = WorkloadReader.allFromConfig(kind, entry, path, namespace, problems);
+        if (workloads.isEmpty()) {
+            return List.of();
         }
-        String before = seen.putIfAbsent(workload.key(), path + " has it already, at " + entry.at());
+        String place = path + " has it already, at " + entry.at();
+        if (entry.member("copies").isPresent()) {
+            Workload first = workloads.getFirst();
+            WorkloadKey all = new WorkloadKey(kind, first.key().namespace(), Copies.entryOf(first).orElseThrow());
+            // An order for this name goes to the copies, so a workload of any kind would make it ambiguous.
+            for (WorkloadKind other : WorkloadKind.values()) {
+                if (isTaken(new WorkloadKey(other, all.namespace(), all.name()), entry, path)) {
+                    return List.of();
+                }
+            }
+            copied.put(all, place);
+        }
+        for (Workload workload : workloads) {
+            if (isTaken(workload.key(), entry, path)) {
+                return List.of();
+            }
+            seen.put(workload.key(), place);
+        }
+        return workloads.stream().map(workload -> new WorkloadFile.Entry(workload, entry)).toList();
+    }
+
+    /** Reports a name that is taken. */
+    private boolean isTaken(WorkloadKey key, Value entry, String path) {
+        String before = seen.getOrDefault(key,
+                copied.get(new WorkloadKey(WorkloadKind.PROCESS, key.namespace(), key.name())));
         if (before != null) {
-            problems.add(Problem.error(entry.at(), path + ".name", workload.key().name(),
+            problems.add(Problem.error(entry.at(), path + ".name", key.name(),
                     "expected each name once in a namespace, but " + before));
-            return Optional.empty();
         }
-        return Optional.of(new WorkloadFile.Entry(workload, entry));
+        return before != null;
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.kinds.cron;
 
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
@@ -82,6 +83,10 @@ public record Backfill(Backlog backlog, String message) {
     }
 
     private static List<Instant> times(TimeRange.Source source, Instant from, Instant to, Instant now) {
+        if (CrontabSyntax.forUsers(source.expression()).equals(CrontabSyntax.MANUAL)) {
+            throw new IllegalArgumentException(
+                    "runs on demand, so it has no scheduled times to backfill; start a run without a time");
+        }
         if (to.isBefore(from) || to.isAfter(now)) {
             throw new IllegalArgumentException(
                     "cannot be backfilled up to " + to + "; expected a time from " + from + " up to now");

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
@@ -118,7 +119,7 @@ public final class CronStrategy implements KindStrategy {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("lastScheduleTime", requireNonNullElse(status.getLastScheduleTime(), ""));
         details.put("activeJobs", status.getActive().size());
-        details.put("schedule", cron.getSpec().getSchedule());
+        details.put("schedule", CrontabSyntax.forUsers(cron.getSpec().getSchedule()));
         details.put("suspend", CronState.isSuspended(cron));
         details.put("lastRunFailed", showsFailedRun(cron, status));
         return details;

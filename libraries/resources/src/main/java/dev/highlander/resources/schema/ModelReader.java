@@ -8,29 +8,28 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads a PodTemplateSpec by {@link PodTemplateSchema}, and reports each unknown field and wrong type with its path.
+ * Reads one of Kubernetes' own types, such as a PodTemplateSpec, by its {@link ModelSchema}, and reports each unknown field and wrong type with its path.
  */
-final class PodTemplateReader {
+final class ModelReader {
     static final JsonMapper MAPPER = new JsonMapper();
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private final Problems problems;
     private boolean valid = true;
 
-    private PodTemplateReader(Problems problems) {
+    private ModelReader(Problems problems) {
         this.problems = problems;
     }
 
-    /** The template; empty if a problem was reported. */
-    static Optional<PodTemplateSpec> read(Value value, String path, Problems problems) {
-        PodTemplateReader reader = new PodTemplateReader(problems);
-        JsonNode tree = reader.node(PodTemplateSchema.SCHEMA, value, path);
-        return reader.valid ? Optional.of(MAPPER.convertValue(tree, PodTemplateSpec.class)) : Optional.empty();
+    /** The object; empty if a problem was reported. */
+    static <T> Optional<T> read(Class<T> type, Value value, String path, Problems problems) {
+        ModelReader reader = new ModelReader(problems);
+        JsonNode tree = reader.node(ModelSchema.shared(type), value, path);
+        return reader.valid ? Optional.of(MAPPER.convertValue(tree, type)) : Optional.empty();
     }
 
     private JsonNode node(JsonNode schema, Value value, String path) {
@@ -72,7 +71,7 @@ final class PodTemplateReader {
     }
 
     private JsonNode scalar(JsonNode schema, Value.Scalar scalar, String path) {
-        if (schema.has(PodTemplateSchema.INT_OR_STRING)) {
+        if (schema.has(ModelSchema.INT_OR_STRING)) {
             return scalar.look() == Value.Look.INTEGER ? integer(schema, scalar, path) : JSON.textNode(scalar.text());
         }
         return switch (schema.path("type").asText()) {

@@ -4,27 +4,31 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The structural schema of a PodTemplateSpec, derived from the client's model classes. It has no descriptions, so that
+ * The structural schema of one of Kubernetes' own types, derived from the client's model classes. It has no descriptions, so that
  * a CRD stays well below the 256 KiB annotation limit of client-side {@code kubectl apply}.
  */
-final class PodTemplateSchema {
+final class ModelSchema {
     static final String INT_OR_STRING = "x-kubernetes-int-or-string";
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /** Shared: copy it before changing it. */
-    static final ObjectNode SCHEMA = of(PodTemplateSpec.class);
+    private static final Map<Class<?>, ObjectNode> SCHEMAS = new ConcurrentHashMap<>();
 
-    private PodTemplateSchema() {}
+    private ModelSchema() {}
+
+    /** Copy the result before changing it. */
+    static ObjectNode shared(Class<?> model) {
+        return SCHEMAS.computeIfAbsent(model, ModelSchema::of);
+    }
 
     private static ObjectNode of(Type type) {
         if (type instanceof ParameterizedType generic) {
