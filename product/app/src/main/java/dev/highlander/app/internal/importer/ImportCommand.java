@@ -29,13 +29,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints the jobs of a crontab, or Kubernetes CronJobs, as workloads. */
+/** Prints the jobs of a crontab, the programs of supervisord, or Kubernetes CronJobs as workloads. */
 @Command(name = "import", mixinStandardHelpOptions = true, description = {
-    "Converts a crontab, or manifests of Kubernetes CronJobs, to a configuration file or custom resources.",
+    "Converts a crontab, a file of supervisord, or manifests of Kubernetes CronJobs, to a configuration file or custom resources.",
     "It changes nothing. Standard error names what cannot be kept, and says how to switch over."}, footer = {"",
         "Examples:",
         "  crontab -l | highlander import --host - >jobs.yaml",
         "  highlander import --host /etc/cron.d/backup",
+        "  highlander import --host /etc/supervisor/supervisord.conf >programs.yaml",
         "  kubectl get cronjobs -o yaml | highlander import -", "",
         "Exit code 0 if everything was imported, 1 if a part was left out, 2 if nothing was imported."})
 public final class ImportCommand implements Callable<Integer> {
@@ -46,6 +47,13 @@ public final class ImportCommand implements Callable<Integer> {
               1. Comment out the imported lines in the crontab, on every machine that has them.
               2. Wait until the commands that cron has started have ended.
             """;
+    private static final String FROM_SUPERVISORD = """
+            To switch over without running a program twice:
+              1. Stop the imported programs with `supervisorctl stop`, on every machine that has them.
+              2. Remove their sections, and run `supervisorctl update`.
+              3. Add the result to your config file or its included folder, and run `highlander reload`.
+            The programs get their own user's HOME and USER, and none of supervisord's variables, such as SUPERVISOR_PROCESS_NAME.""";
+    private static final Pattern UNIT = Pattern.compile("(?m)^\\[(Unit|Service|Timer)]");
     private static final String HOST_ADVICE = """
 
             `up` must run as root, or as the jobs' user.
@@ -65,11 +73,11 @@ public final class ImportCommand implements Callable<Integer> {
             Warning: these jobs are containers. They see no other process or PID, their background processes are killed, their PATH \
             is /usr/bin:/bin, and systemctl, sudo and mail may fail. To run them as cron does, pass --host.""";
 
-    @Parameters(paramLabel = "FILE", description = "A crontab, or manifests in YAML or JSON, of at most 1 MiB; - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "A crontab, a file of supervisord, or manifests in YAML or JSON, of at most 1 MiB; - for standard input.")
     Path file;
 
     @Option(names = {"-o",
-        "--output"}, paramLabel = "FORM", description = "config or resources. Default: config for a crontab, resources for manifests.")
+        "--output"}, paramLabel = "FORM", description = "config or resources. Default: resources for manifests, and otherwise config.")
     ImportedJobs.@Nullable Form output;
 
     @Option(names = {"-n", "--namespace"}, paramLabel = "NAME", description = "The namespace of jobs that name none.")
@@ -80,7 +88,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Nullable
     String timeZone;
 
-    @Option(names = "--host", description = "Write a crontab's jobs as host programs, which run as under cron, on a machine with `highlander up`. Without it they are containers.")
+    @Option(names = "--host", description = "Write a crontab's jobs as host programs, which run as under cron, on a machine with `highlander up`. Without it they are containers. A file of supervisord needs it.")
     boolean host;
 
     @Option(names = "--failover", description = "With --host: write `failover: true`, so that each job runs on any live server.")
@@ -123,12 +131,18 @@ public final class ImportCommand implements Callable<Integer> {
                     "--system takes the users from the file, and --user names one for all lines; use one or the other");
         }
         String text = read(file);
-        boolean manifests = MANIFEST.matcher(text).find();
+        boolean supervisord = SupervisordImporter.recognises(text);
+        boolean manifests = !supervisord && MANIFEST.matcher(text).find();
         ImportedJobs.Form form = Objects.requireNonNullElse(output,
                 manifests ? ImportedJobs.Form.resources : ImportedJobs.Form.config);
         ImportedJobs jobs = new ImportedJobs(form, Optional.ofNullable(namespace));
-        if (manifests) {
+        if (supervisord) {
+            importSupervisord(text, jobs);
+        } else if (manifests) {
             importManifests(text, jobs);
+        } else if (UNIT.matcher(text).find()) {
+            throw new UserError(name(file) + " is a unit of systemd, which cannot be imported;"
+                    + " the guide \"Move from supervisord or systemd\" has a table of its settings");
         } else {
             importCrontab(text, jobs);
         }
@@ -137,7 +151,9 @@ public final class ImportCommand implements Callable<Integer> {
         jobs.messages().forEach(err::println);
         if (jobs.count() == 0) {
             throw new UserError(
-                    name(file) + " has no job that can be imported; expected a crontab, or manifests of CronJobs");
+                    name(file) + (supervisord
+                            ? " has no [program:NAME] section that can be imported"
+                            : " has no job that can be imported; expected a crontab, a file of supervisord, or manifests of CronJobs"));
         }
         // UTF-8 whatever the locale is.
         System.out.write(jobs.yaml().getBytes(StandardCharsets.UTF_8));
@@ -146,7 +162,7 @@ public final class ImportCommand implements Callable<Integer> {
         }
         err.printf(Locale.ROOT, "Imported: %d. Left out: %d. Nothing has been changed.%n%s%n", jobs.count(),
                 jobs.leftOut(),
-                advice(manifests, form) + (jobs.notifiesOfOutput() ? RECEIVER : ""));
+                (supervisord ? FROM_SUPERVISORD : advice(manifests, form)) + (jobs.notifiesOfOutput() ? RECEIVER : ""));
         return jobs.leftOut() == 0 ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
@@ -162,6 +178,22 @@ public final class ImportCommand implements Callable<Integer> {
             throw new UserError(problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
         }
         documents.forEach(new CronJobImporter(Optional.ofNullable(timeZone), jobs)::read);
+    }
+
+    private void importSupervisord(String text, ImportedJobs jobs) {
+        if (!host) {
+            throw new UserError(name(file) + " is a file of supervisord, whose programs are host programs; add --host");
+        }
+        for (String option : List.of("--system", "--user", "--accounts", "--time-zone")) {
+            if (isGiven(option)) {
+                throw new UserError(
+                        option + " is for a crontab, but " + name(file) + " is a file of supervisord; leave it out");
+            }
+        }
+        IniFile ini = new IniFile();
+        ini.read(name(file), text, isStandardInput(file) ? null : file.toAbsolutePath().normalize().getParent());
+        new SupervisordIncludes(ImportCommand::read, jobs).addTo(ini);
+        new SupervisordImporter(failover, Objects.requireNonNullElse(server, ""), jobs).read(ini);
     }
 
     private void importCrontab(String text, ImportedJobs jobs) {

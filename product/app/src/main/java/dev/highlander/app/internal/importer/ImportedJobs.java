@@ -11,7 +11,9 @@ import dev.highlander.resources.document.JsonDocument;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.workloads.internal.guard.inject.KubectlYaml;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +40,7 @@ final class ImportedJobs {
     private final Set<String> messages = new LinkedHashSet<>();
     /** The comments above the next job. */
     private final StringBuilder comments = new StringBuilder();
+    private int count;
     private int leftOut;
     private boolean notifiesOfOutput;
 
@@ -90,7 +93,12 @@ final class ImportedJobs {
     }
 
     int count() {
-        return keys.size();
+        return count;
+    }
+
+    /** Only a config file has the field. */
+    boolean allowsCopies() {
+        return form == Form.config;
     }
 
     int leftOut() {
@@ -137,15 +145,30 @@ final class ImportedJobs {
 
     private void check(Location at, WorkloadKey key, ObjectNode spec) throws NotImportable {
         Problems problems = new Problems();
-        if (WorkloadReader.fromManifest(key, JsonDocument.of(at, spec), problems).isEmpty() || problems.hasErrors()) {
+        int copies = spec.path("copies").asInt();
+        WorkloadKey last = copies == 0 ? key : copyOf(key, copies);
+        if (WorkloadReader.fromManifest(last, JsonDocument.of(at, spec.deepCopy().without("copies")), problems)
+                .isEmpty() || problems.hasErrors()) {
             throw new NotImportable(
                     problems.list().stream().filter(problem -> problem.severity() == Problem.Severity.ERROR)
                             .map(ImportedJobs::describe).collect(Collectors.joining("; ")));
         }
-        if (!keys.add(key)) {
-            throw new NotImportable(key + " is in the file twice; remove or rename one");
+        List<WorkloadKey> taken = new ArrayList<>(List.of(key));
+        for (int number = 1; number <= copies; number++) {
+            taken.add(copyOf(key, number));
         }
+        for (WorkloadKey each : taken) {
+            if (keys.contains(each)) {
+                throw new NotImportable(each + " is in the file twice; remove or rename one");
+            }
+        }
+        keys.addAll(taken);
+        count++;
         problems.list().forEach(problem -> warn(at, describe(problem)));
+    }
+
+    private static WorkloadKey copyOf(WorkloadKey key, int number) {
+        return new WorkloadKey(key.kind(), key.namespace(), Copies.name(key.name(), number));
     }
 
     private static String describe(Problem problem) {

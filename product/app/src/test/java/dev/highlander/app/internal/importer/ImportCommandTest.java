@@ -51,7 +51,7 @@ class ImportCommandTest {
     @TempDir
     Path folder;
 
-    private record Result(int code, String out, String err) {
+    record Result(int code, String out, String err) {
         JsonNode yaml() throws IOException {
             return new YAMLMapper().readTree(out);
         }
@@ -329,7 +329,7 @@ class ImportCommandTest {
         return Files.writeString(folder.resolve(name), text).toString();
     }
 
-    private static Result run(String... arguments) {
+    static Result run(String... arguments) {
         PrintStream original = System.out;
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
