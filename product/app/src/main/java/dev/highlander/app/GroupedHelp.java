@@ -12,7 +12,7 @@ final class GroupedHelp implements IHelpSectionRenderer {
             new Group("Run jobs",
                     List.of("up", "import", "validate", "reload", "run", "runs", "logs", "stop", "notify", "servers")),
             new Group("Inspect", List.of("status", "workloads", "describe", "events", "pods", "doctor")),
-            new Group("Operate workloads", List.of("restart", "suspend", "resume", "pause", "unpause")),
+            new Group("Operate workloads", List.of("restart", "signal", "suspend", "resume", "pause", "unpause")),
             new Group("Guard workloads", List.of("inject", "uninject", "switchover", "drill", "lock")),
             new Group("Run controllers",
                     List.of("controller", "leader", "history", "step-down", "epoch", "raft", "shards")),

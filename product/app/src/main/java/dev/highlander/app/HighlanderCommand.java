@@ -19,6 +19,7 @@ import dev.highlander.app.operate.PauseCommand;
 import dev.highlander.app.operate.PodsCommand;
 import dev.highlander.app.operate.RunsCommand;
 import dev.highlander.app.operate.ServersCommand;
+import dev.highlander.app.operate.SignalCommand;
 import dev.highlander.app.operate.StatusCommand;
 import dev.highlander.app.operate.StepDownCommand;
 import dev.highlander.app.operate.SwitchoverCommand;
@@ -54,7 +55,8 @@ final class HighlanderCommand implements Runnable {
             StatusCommand.class, WorkloadsCommand.class, DescribeCommand.class, EventsCommand.class, PodsCommand.class,
             ServersCommand.class,
             LeaderCommand.class, HistoryCommand.class,
-            OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
+            OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, SignalCommand.class,
+            OrderCommand.Run.class,
             OrderCommand.Stop.class, RunsCommand.class,
             PauseCommand.Pause.class, PauseCommand.Unpause.class,
             NotifyCommand.class,

@@ -166,6 +166,16 @@ class PagesTest {
     }
 
     @Test
+    void theSignalDialogOffersHup() {
+        source.addHostProcess();
+        open("/workloads/process/default/nginx");
+        browser.find("button[data-signal]").click();
+        shows("#confirm", "PID 4711 on one");
+        browser.find("#confirm-yes").click();
+        eventually(() -> assertThat(source.orders).containsExactly("HUP process default/nginx"));
+    }
+
+    @Test
     void aGuardedWorkloadNamesItsContainersAndWarnings() {
         open(GUARDED);
         assertThat(browser.texts(".facts dd")).contains("main, migrate", "mesh");

@@ -74,6 +74,7 @@ class RoutesAndRolesTest {
             SUSPEND         POST /api/workloads/batch/export/suspend         401  403  403  200
             RESUME          POST /api/workloads/batch/export/resume          401  403  403  200
             RESTART         POST /api/workloads/batch/export/restart         401  403  403  200
+            SIGNAL          POST /api/workloads/batch/export/signal?name=HUP 401  403  403  200
             SWITCHOVER      POST /api/workloads/batch/export/switchover      401  403  403  200
             PAUSE           POST /api/workloads/batch/export/pause           401  403  403  200
             UNPAUSE         POST /api/workloads/batch/export/unpause         401  403  403  200

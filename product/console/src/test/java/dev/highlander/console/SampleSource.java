@@ -73,6 +73,12 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
     }
 
     @Override
+    public String signal(Name workload, String signal) {
+        orders.add(signal + " " + workload);
+        return workload + " is signalled";
+    }
+
+    @Override
     public StartedRun startRun(Name workload, Map<String, String> parameters) {
         StartedRun run = startRun(workload);
         parameters.forEach((name, value) -> orders.add(name + "=" + value));

@@ -76,6 +76,12 @@ final class ScenarioSource extends SampleSource {
                         Map.of("state", "at-risk", "summary", "at risk", "cause", "one node", "nodes", List.of()))));
     }
 
+    /** Adds {@code default/nginx}, a host process that runs. */
+    void addHostProcess() {
+        moreWorkloads = List.of(new WorkloadStatusView(Kind.PROCESS, "default", "nginx", true, true, "Running", 0,
+                Optional.of(now), "", "config.yaml", Map.of("pid", "4711", "server", "one")));
+    }
+
     /** Adds the cron job {@code default/backup}: a success, a failure of two attempts, and a run with this result. */
     void addBackup(String result) {
         backupResult = result;

@@ -98,7 +98,7 @@ final class TeamConsole implements AutoCloseable {
         http.shutdownNow();
     }
 
-    private static WorkloadStatusView workload(Kind kind, String namespace, String name, Map<String, Object> details) {
+    static WorkloadStatusView workload(Kind kind, String namespace, String name, Map<String, Object> details) {
         return new WorkloadStatusView(kind, namespace, name, true, true, "Running", 0, Optional.of(SampleSource.NOW),
                 "",
                 "config.yaml:3:5", details);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.ApiRequests;
+import dev.highlander.reconcile.internal.HostSignal;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
@@ -250,6 +251,17 @@ public final class WorkloadOrders {
             case PROCESS -> "the next pod is created when this one is gone";
             default -> "its pods are replaced as after a change";
         };
+    }
+
+    /** Sends a signal, such as {@code HUP}, to the command of a host process, or of each active run. It is neither queued nor retried. */
+    public String signal(WorkloadKey key, String name) {
+        HostSignal signal = HostSignal.parse(name)
+                .orElseThrow(() -> new OrderRefusedException(HostSignal.unknown(name)));
+        if (declared(key).spec().filter(spec -> spec.template().isPlainProcess()).isEmpty()) {
+            throw new OrderRefusedException(
+                    key + " runs as a container, and only a host program can be sent a signal; use `kubectl exec`");
+        }
+        return new HostSignals(client).send(key, pods.apply(key), signal);
     }
 
     /** Starts a run of a cron job now. */

@@ -119,6 +119,11 @@ public final class AllNodes implements NodeStreams, AutoCloseable {
     }
 
     @Override
+    public long signal(String node, Target target, String signal) throws IOException {
+        return of(node).signal(node, target, signal);
+    }
+
+    @Override
     public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
         return of(node).connect(node, namespace, pod, port);
     }

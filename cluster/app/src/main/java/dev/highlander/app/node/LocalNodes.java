@@ -87,6 +87,15 @@ public final class LocalNodes implements NodeStreams {
     }
 
     @Override
+    public long signal(String node, Target target, String signal) throws IOException {
+        try {
+            return agent(node).streams().signal(target.namespace(), target.pod(), target.container(), signal);
+        } catch (PodLogs.Unavailable e) {
+            throw new NotRunningException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
     public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
         try {
             return new SocketDuplex(agent(node).streams().connect(namespace, pod, port));

@@ -11,6 +11,7 @@ import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.internal.HostSignal;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Resolves exec, attach and port-forward requests to a running container or pod. */
+/** Resolves exec, attach, signal and port-forward requests to a running container or pod. */
 final class AgentStreams implements PodStreams {
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
@@ -54,6 +55,17 @@ final class AgentStreams implements PodStreams {
         try {
             return runtime.attach(attempt,
                     new Console(input && console.input(), console.once(), console.terminal()));
+        } catch (StartRefused e) {
+            throw new Unavailable(BAD_REQUEST, String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public long signal(String namespace, String pod, String container, String signal) throws Unavailable, IOException {
+        HostSignal parsed = HostSignal.parse(signal)
+                .orElseThrow(() -> new Unavailable(BAD_REQUEST, HostSignal.unknown(signal)));
+        try {
+            return runtime.signal(running(pod(namespace, pod), container), parsed);
         } catch (StartRefused e) {
             throw new Unavailable(BAD_REQUEST, String.valueOf(e.getMessage()));
         }

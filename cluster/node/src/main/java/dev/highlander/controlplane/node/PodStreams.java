@@ -27,6 +27,15 @@ public interface PodStreams {
     Execution attach(String namespace, String pod, String container, boolean input) throws Unavailable, IOException;
 
     /**
+     * Sends a signal, such as {@code HUP}, to the command of a host program, and returns its PID.
+     *
+     * @throws Unavailable if no signal was sent
+     */
+    default long signal(String namespace, String pod, String container, String signal) throws Unavailable, IOException {
+        throw new IOException("this node cannot send signals");
+    }
+
+    /**
      * Connects to a port in a pod's network. The caller closes the socket.
      *
      * @throws Unavailable if the pod is not running

@@ -2,10 +2,13 @@ package dev.highlander.reconcile.internal;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The signals that a host program can be sent, with their numbers on Linux for x86 and ARM. */
 public enum HostSignal {
-    HUP(1), INT(2), QUIT(3), ABRT(6), KILL(9), USR1(10), USR2(12), ALRM(14), TERM(15), CONT(18), TTIN(21), TTOU(22), WINCH(28), PWR(30);
+    HUP(1), INT(2), QUIT(3), ABRT(6), KILL(9), USR1(10), USR2(12), ALRM(14), TERM(15), CONT(18), TTIN(21), TTOU(22),
+    WINCH(28), PWR(30);
 
     private final int number;
 
@@ -22,6 +25,12 @@ public enum HostSignal {
             }
         }
         return Optional.empty();
+    }
+
+    /** The error for a text that {@link #parse} rejects. */
+    public static String unknown(String text) {
+        return "the signal is `" + text + "`; expected one of "
+                + Stream.of(values()).map(HostSignal::name).collect(Collectors.joining(", "));
     }
 
     public int number() {

@@ -48,6 +48,11 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public String signal(Name workload, String signal) {
+        return refusing(() -> workloads.orders(author).signal(key(workload), signal));
+    }
+
+    @Override
     public String backfill(Name workload, Instant from, Instant to, boolean force) {
         return refusing(() -> workloads.orders(author).backfill(key(workload), from, to, force));
     }

@@ -34,7 +34,7 @@ final class WaitOptions {
 
     private record Awaited(String name, Map<String, String> query, OrderProgress progress) {}
 
-    /** Checks the options, and notes a workload's state before its order is sent. */
+    /** Checks the options, and notes the state of a workload, or of each copy, before its order is sent. */
     void beforeOrder(ConsoleClient console, String order, String name, Map<String, String> query)
             throws IOException, InterruptedException {
         Duration _ = limit();
@@ -42,7 +42,14 @@ final class WaitOptions {
             return;
         }
         try {
-            awaited.add(new Awaited(name, query, new OrderProgress(order, read(console, name, query))));
+            JsonNode rollout = console.get("api/rollout/" + name, query);
+            for (JsonNode copy : rollout.path("copies")) {
+                beforeOrder(console, order, copy.asText(), Map.of("kind", "process"));
+            }
+            if (!rollout.has("copies")) {
+                awaited.add(
+                        new Awaited(name, query, new OrderProgress(order, JSON.treeToValue(rollout, Rollout.class))));
+            }
         } catch (ConsoleClient.RefusedException e) {
             if (e.code() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;

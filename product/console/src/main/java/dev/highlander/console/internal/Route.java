@@ -56,6 +56,7 @@ public enum Route {
     SUSPEND(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/suspend"),
     RESUME(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/resume"),
     RESTART(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/restart"),
+    SIGNAL(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/signal"),
     SWITCHOVER(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/switchover"),
     PAUSE(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/pause", "/api/pause"),
     UNPAUSE(Kind.WORKLOAD_ORDER, "/api/workloads/NAME/unpause", "/api/unpause"),

@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,8 +106,14 @@ public final class WorkloadRoutes {
                         false));
     }
 
+    /** A workload's rollout. For a process with copies it lists those, because each has its own. */
     public BufferedResponse rollout(String path, QueryParameters query) {
-        return show(ROLLOUT, path, query, workload -> BufferedResponse.success(control.rollout(workload.fullName())));
+        return show(path, () -> {
+            Target target = findTarget(ROLLOUT, path, query);
+            return BufferedResponse.success(target.copies().isEmpty()
+                    ? control.rollout(target.name())
+                    : Map.of("copies", target.copyNames()));
+        });
     }
 
     /** The expected outage. It has its own route because, unlike the detail, it needs requests to the API server. */
@@ -189,8 +196,11 @@ public final class WorkloadRoutes {
                 return BufferedResponse.success(orderTenant(order, path, query));
             }
             Map<String, Object> done = orderWorkload(order, path, query);
-            OrderLog.write(order, "workload", done.get("type") + " " + done.get("namespace") + "/" + done.get("name"),
-                    author, String.valueOf(done.get("message")));
+            if (!done.containsKey("copies")) {
+                OrderLog.write(order, "workload",
+                        done.get("type") + " " + done.get("namespace") + "/" + done.get("name"),
+                        author, String.valueOf(done.get("message")));
+            }
             return BufferedResponse.success(done);
         } catch (InvalidRequest e) {
             return e.response();
@@ -213,7 +223,12 @@ public final class WorkloadRoutes {
     }
 
     Map<String, Object> orderWorkload(Route order, String path, QueryParameters query) {
-        WorkloadControl.Name name = order == Route.UNPAUSE ? findOrPaused(path, query) : find(ORDER, path, query);
+        Target target = switch (order) {
+            case SUSPEND, RESUME, RESTART, SIGNAL -> findTarget(ORDER, path, query);
+            case UNPAUSE -> new Target(findOrPaused(path, query), List.of());
+            default -> new Target(find(ORDER, path, query), List.of());
+        };
+        WorkloadControl.Name name = target.name();
         Map<String, String> parameters = query.runParameters();
         if (!parameters.isEmpty() && order != Route.RUN) {
             throw new InvalidRequest(400, "only /run takes set.NAME=VALUE");
@@ -237,13 +252,47 @@ public final class WorkloadRoutes {
                     query.flag("force"));
             case CANCEL -> control.cancelBackfill(name);
             case PAUSE, UNPAUSE -> pauseOrUnpause(order, Optional.of(name), query);
-            default -> control.carryOut(WorkloadControl.Order.valueOf(order.name()), name);
+            case SIGNAL -> {
+                String signal = query
+                        .read("name", "a signal such as HUP",
+                                text -> text.matches("[A-Za-z0-9]{1,12}") ? Optional.of(text) : Optional.empty())
+                        .orElseThrow(() -> new InvalidRequest(400,
+                                "the parameter name is missing; expected a signal such as HUP"));
+                yield orderEach(order, target, workload -> control.signal(workload, signal));
+            }
+            default -> orderEach(order, target,
+                    workload -> control.carryOut(WorkloadControl.Order.valueOf(order.name()), workload));
         };
         done.put("type", name.kind().type());
         done.put("namespace", name.namespace());
         done.put("name", name.name());
+        if (!target.copies().isEmpty()) {
+            done.put("copies", target.copyNames());
+        }
         done.put("message", message);
         return done;
+    }
+
+    /** Each copy gets the order, even if another refuses it. The result, or the refusal, has a line for each. */
+    private String orderEach(Route order, Target target, Function<WorkloadControl.Name, String> action) {
+        if (target.copies().isEmpty()) {
+            return action.apply(target.name());
+        }
+        List<String> lines = new ArrayList<>();
+        boolean refused = false;
+        for (WorkloadControl.Name copy : target.copies()) {
+            try {
+                lines.add(action.apply(copy));
+                OrderLog.write(order, "workload", copy.toString(), author, lines.getLast());
+            } catch (RefusedException e) {
+                lines.add(String.valueOf(e.getMessage()));
+                refused = true;
+            }
+        }
+        if (refused) {
+            throw new RefusedException(String.join("\n", lines));
+        }
+        return String.join("\n", lines);
     }
 
     /** Agents see only their Lease, and it is the leader that writes a pause there. */
@@ -317,16 +366,27 @@ public final class WorkloadRoutes {
         return control.runLog(workload, run.orElse(""), attempt, part);
     }
 
-    /** The message for an unknown workload. It lists those of the same name in other namespaces or kinds. */
-    private String unknown(String name) {
+    /** The error for an unknown workload. It lists the copies of that name, or its namesakes in other namespaces or kinds. */
+    private InvalidRequest unknown(String name) {
+        String copies = Target.allCalled(name.substring(name.indexOf('/') + 1), source).stream()
+                .flatMap(target -> target.copyNames().stream()).collect(Collectors.joining(", "));
+        if (!copies.isEmpty()) {
+            return new InvalidRequest(400, name + " is no single workload; choose one of the copies " + copies);
+        }
         String others = source.workloads(name).stream()
                 .map(w -> w.fullName().toString())
                 .collect(Collectors.joining(", "));
-        return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
+        return new InvalidRequest(404,
+                others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others);
     }
 
     private WorkloadControl.Name find(Pattern pattern, String path, QueryParameters query) {
         return status(pattern, path, query).fullName();
+    }
+
+    /** The workload that a request names, or the process whose copies it means. */
+    private Target findTarget(Pattern pattern, String path, QueryParameters query) {
+        return choose(pattern, path, query, name -> Target.allCalled(name, source), Target::name);
     }
 
     /** A pause outlives its workload. */
@@ -366,7 +426,7 @@ public final class WorkloadRoutes {
                     caller.describeJobs() + "; " + name + " is not among them, or does not exist");
         }
         if (found.isEmpty()) {
-            throw new InvalidRequest(404, unknown(name));
+            throw unknown(name);
         }
         if (found.size() > 1) {
             throw new InvalidRequest(400, found.size() + " workloads are called " + name + ": "

@@ -77,6 +77,16 @@ public interface WorkloadControl {
     }
 
     /**
+     * Sends a signal, such as {@code HUP}, to the command of a host program.
+     *
+     * @return a sentence that describes the result
+     * @throws RefusedException unless it is known to have been sent
+     */
+    default String signal(Name workload, String signal) {
+        throw new RefusedException("this controller cannot send signals");
+    }
+
+    /**
      * The runs of a cron job as JSON trees, the newest first.
      *
      * @param run only those of this name

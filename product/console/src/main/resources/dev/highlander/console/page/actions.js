@@ -5,11 +5,11 @@ import { h, kindOf, layout } from './view.js';
 
 const ACTION_TIMEOUT = 60000;
 
-/** A button for an action: { label, title and effect for the dialog, path to POST to, parameters to ask for }; nothing for a user who may only read. */
-function button({ label, title, effect, path, parameters }) {
+/** A button for an action: { label, title and effect for the dialog, path to POST to, parameters or a signal to ask for }; nothing for a user who may only read. */
+function button({ label, title, effect, path, parameters, signal }) {
   if (session.role !== 'operate') return '';
   return h('button', { class: 'act', type: 'button', 'data-key': path, 'data-post': path, 'data-title': title, 'data-effect': effect,
-    'data-parameters': parameters && JSON.stringify(parameters), 'aria-haspopup': 'dialog', 'aria-label': title.startsWith(label) ? title : `${label}: ${title}` }, label);
+    'data-parameters': parameters && JSON.stringify(parameters), 'data-signal': signal, 'aria-haspopup': 'dialog', 'aria-label': title.startsWith(label) ? title : `${label}: ${title}` }, label);
 }
 
 function workloadPath(w, action, more = {}) {
@@ -33,6 +33,8 @@ export function workloadActions(w, offersPause = true) {
     cron && w.details?.activeJobs > 0 ? stopRun(w) : '',
     w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
     cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its program is stopped, and then started again.'),
+    w.details?.pid ? button({ label: 'Signal', title: `Signal ${describe(w)}`, path: workloadPath(w, 'signal'), signal: 'HUP',
+      effect: `Its command, PID ${w.details.pid} on ${w.details.server}, gets the signal once. Many programs reload after HUP; one that does not handle the signal exits.` }) : '',
     suspended ? act('resume', cron ? 'Start schedule' : 'Start', cron ? 'Runs start on schedule again.' : 'It starts again.')
       : act('suspend', cron ? 'Stop schedule' : 'Stop', cron ? 'No scheduled or backfilled run starts until you start the schedule again.' : 'It is suspended: its program stops until you start it again.'),
     pause);
@@ -96,14 +98,15 @@ function ask(target) {
   $('confirm-title').textContent = `${pending.title}?`;
   $('confirm-effect').textContent = pending.effect;
   $('confirm-yes').textContent = target.textContent;
-  $('confirm-fields').replaceChildren(...Object.entries(JSON.parse(pending.parameters ?? '{}')).map(([name, value]) =>
-    h('label', {}, name, h('input', { name: `set.${name}`, value, autocomplete: 'off', spellcheck: 'false' }))));
+  const field = (label, attributes) => h('label', {}, label, h('input', { ...attributes, autocomplete: 'off', spellcheck: 'false' }));
+  $('confirm-fields').replaceChildren(...(pending.signal ? [field('Signal', { name: 'name', value: pending.signal, required: '' })]
+    : Object.entries(JSON.parse(pending.parameters ?? '{}')).map(([name, value]) => field(name, { name: `set.${name}`, value }))));
   $('confirm').showModal();
 }
 
-/** The parameters that the user has changed, to append to the action's query. */
+/** The required fields and those that the user has changed, to append to the action's query. */
 function changedParameters() {
-  return [...$('confirm-fields').querySelectorAll('input')].filter((input) => input.value !== input.defaultValue)
+  return [...$('confirm-fields').querySelectorAll('input')].filter((input) => input.required || input.value !== input.defaultValue)
     .map((input) => `&${new URLSearchParams({ [input.name]: input.value })}`).join('');
 }
 

@@ -11,6 +11,7 @@ import dev.highlander.controlplane.apiserver.streams.NodeStreams;
 import dev.highlander.controlplane.apiserver.streams.PodCommands;
 import dev.highlander.controlplane.apiserver.streams.PodPorts;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 
 /** The streaming pod subresources {@code exec}, {@code attach} and {@code portforward}. */
 final class PodStreamEndpoint {
@@ -32,6 +33,11 @@ final class PodStreamEndpoint {
         verbs.admit(WriteRequests.connection(request, registry, user), false, ConnectOptions.options(request));
         // Some clients send an empty body, which must be consumed before the upgrade.
         RequestBodies.read(exchange);
+        if (isSignal(request, exchange)) {
+            long pid = commands.signal(pod, request.query());
+            response.send(200, "text/plain", Long.toString(pid).getBytes(StandardCharsets.UTF_8));
+            return;
+        }
         try {
             switch (request.subresource()) {
                 case "exec" -> commands.exec(pod, request.query(), exchange);
@@ -44,5 +50,11 @@ final class PodStreamEndpoint {
             response.upgraded();
             throw e;
         }
+    }
+
+    /** Our extension of {@code exec}: a POST with a {@code signal} instead of a command. Whoever may exec could run {@code kill} anyway. */
+    private static boolean isSignal(RequestInfo.Resource request, Exchange exchange) {
+        return request.subresource().equals("exec") && exchange.method().equals("POST")
+                && request.query().has("signal") && !request.query().has("command");
     }
 }

@@ -102,6 +102,9 @@ public final class NodeDoor implements Handler {
             try (connection) {
                 Relay.run(new MessageDuplex(exchange.upgrade(PORT_PROTOCOL), true), connection);
             }
+        } else if (exchange.method().equals("POST") && path.size() == 4 && path.getFirst().equals("signal")) {
+            long pid = streams.signal(node, new Target(path.get(1), path.get(2), path.get(3)), query.get("signal"));
+            answer(exchange, 200, Long.toString(pid));
         } else if (path.size() == 3 && path.getFirst().equals("logArchive")) {
             exchange.body(0);
             sendLog(streams.logArchive(node, path.get(1), path.get(2), query.firstValues()), false, exchange);

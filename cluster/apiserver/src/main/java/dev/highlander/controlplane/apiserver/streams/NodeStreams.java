@@ -56,6 +56,16 @@ public interface NodeStreams {
     }
 
     /**
+     * Sends a signal, such as {@code HUP}, to the command of a host program, and returns its PID.
+     *
+     * @throws NotRunningException with a message for the user if no signal was sent
+     * @throws IOException if the node cannot be reached; the signal may have been sent
+     */
+    default long signal(String node, Target target, String signal) throws IOException {
+        throw new NotRunningException("node " + node + " runs no host programs");
+    }
+
+    /**
      * Connects to a port on a pod's loopback interface.
      *
      * @param node the node's name

@@ -52,6 +52,20 @@ public final class PodCommands {
         relay(exchange, pod, wanted, node -> nodes.attach(node, target, wanted));
     }
 
+    /**
+     * Sends the query's {@code signal} to the command of a host program, and returns its PID.
+     *
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 400 if no signal was sent; 500 if that is unknown
+     */
+    public long signal(ObjectNode pod, Query query) {
+        String node = PodNode.of(pod);
+        try {
+            return nodes.signal(node, target(pod, query), query.get("signal"));
+        } catch (IOException e) {
+            throw failure(e, node);
+        }
+    }
+
     private static Target target(ObjectNode pod, Query query) {
         return new Target(pod.path("metadata").path("namespace").asText(), pod.path("metadata").path("name").asText(),
                 ContainerChoice.of(pod, query.get("container")));
@@ -100,10 +114,14 @@ public final class PodCommands {
     private static Session begin(SessionOpener opener, String node) {
         try {
             return opener.on(node);
-        } catch (NotRunningException e) {
-            throw ApiStatus.badRequest(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw ApiStatus.internal("node " + node + " cannot be reached: " + e.getMessage());
+            throw failure(e, node);
         }
+    }
+
+    private static RuntimeException failure(IOException cause, String node) {
+        return cause instanceof NotRunningException
+                ? ApiStatus.badRequest(String.valueOf(cause.getMessage()))
+                : ApiStatus.internal("node " + node + " cannot be reached: " + cause.getMessage());
     }
 }

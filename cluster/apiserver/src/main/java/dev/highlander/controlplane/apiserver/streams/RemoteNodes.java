@@ -145,6 +145,23 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
                 String.valueOf(ChannelProtocol.V5.agreed())));
     }
 
+    /** A POST, which the HTTP client never repeats. */
+    @Override
+    public long signal(String node, Target target, String signal) throws IOException {
+        HttpResponse<InputStream> answer = ask(
+                HttpRequest.newBuilder(door(node, "/signal/", words(target), "?signal=" + encode(signal)))
+                        .POST(HttpRequest.BodyPublishers.noBody()).build());
+        try (InputStream body = answer.body()) {
+            return switch (answer.statusCode()) {
+                case OK -> Long.parseLong(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                case REFUSED -> throw new NotRunningException(reason(answer.headers()));
+                case HttpURLConnection.HTTP_NOT_FOUND ->
+                    throw new NotRunningException("signals need version 0.10.0 there; upgrade that server");
+                default -> throw new IOException(reason(answer.headers()));
+            };
+        }
+    }
+
     @Override
     public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
         return new MessageDuplex(open(door(node, "/portForward/", List.of(namespace, pod), "?port=" + port),

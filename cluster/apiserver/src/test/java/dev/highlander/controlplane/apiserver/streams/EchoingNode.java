@@ -48,6 +48,15 @@ final class EchoingNode implements NodeStreams {
         return new Echo(0, wanted.input());
     }
 
+    /** The PID is the length of the signal's name. */
+    @Override
+    public long signal(String node, Target target, String signal) throws IOException {
+        if (target.pod().equals("ended")) {
+            throw new NotRunningException("its command is not running");
+        }
+        return signal.length();
+    }
+
     @Override
     public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
         if (port == 1) {

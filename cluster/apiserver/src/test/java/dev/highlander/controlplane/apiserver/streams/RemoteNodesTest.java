@@ -87,6 +87,13 @@ class RemoteNodesTest {
     }
 
     @Test
+    void aSignalReturnsThePidOrTheNodesRefusal() throws Exception {
+        assertThat(nodes.signal("node-a", WEB, "WINCH")).isEqualTo(5);
+        assertThatThrownBy(() -> nodes.signal("node-a", new Target("default", "ended", "main"), "HUP"))
+                .isInstanceOf(NotRunningException.class).hasMessage("its command is not running");
+    }
+
+    @Test
     void aSessionThatIsClosedEndsItsCommand() throws Exception {
         Session session = nodes.attach("node-a", WEB, new Wanted(true, true, false, false));
         session.close();

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.runtime;
 
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
+import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -61,6 +62,15 @@ public interface ContainerRuntime extends AutoCloseable {
     /** The PID of a host program's command, while that runs. */
     default Optional<Long> commandPid(Attempt attempt) throws IOException {
         return Optional.empty();
+    }
+
+    /**
+     * Sends a signal to the command of a host program, and returns its PID.
+     *
+     * @throws StartRefused if it is no host program, or its command does not run
+     */
+    default long signal(Attempt attempt, HostSignal signal) throws StartRefused, IOException {
+        throw new StartRefused("NoHostProgram", "this node runs no host programs");
     }
 
     /** An address of this machine that pods reach and that exists without them; empty if there is none but loopback. */

@@ -22,6 +22,7 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
 import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
+import dev.highlander.reconcile.internal.HostSignal;
 import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -206,6 +207,21 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public Optional<Long> commandPid(Attempt attempt) throws IOException {
         return directories.attempt(attempt).liveCommand().map(AttemptDirectory.ProcessId::pid);
+    }
+
+    @Override
+    public long signal(Attempt attempt, HostSignal signal) throws StartRefused, IOException {
+        AttemptDirectory directory = running(attempt);
+        if (!directory.mode().isPlainProcess()) {
+            throw new StartRefused("NoHostProgram", "it runs as a container");
+        }
+        AttemptDirectory.ProcessId command = directory.liveCommand()
+                .orElseThrow(() -> new StartRefused("ContainerNotRunning", "its command is not running"));
+        if (!Signals.deliver(command.pid(), command.start(), signal)) {
+            throw new StartRefused("NotSignalled",
+                    "process " + command.pid() + " has just exited, or belongs to another user");
+        }
+        return command.pid();
     }
 
     @Override

@@ -19,18 +19,22 @@ final class Signals {
 
     private Signals() {}
 
-    /** Sends a signal, unless the process has exited or its PID has been reused. */
+    /** Sends a stop signal, unless the process has exited or its PID has been reused. */
     static void send(long pid, long start, HostSignal signal) {
+        if (!deliver(pid, start, signal) && ProcStat.alive(pid, start)) {
+            log.warn("cannot send SIG{} to process {}, which belongs to another user", signal, pid);
+        }
+    }
+
+    /** Returns false if the process has exited, or belongs to a user whom this one may not signal. */
+    static boolean deliver(long pid, long start, HostSignal signal) {
         if (signal == HostSignal.TERM) {
-            ProcessHandle.of(pid).filter(_ -> ProcStat.alive(pid, start)).ifPresent(ProcessHandle::destroy);
-            return;
+            return ProcessHandle.of(pid).filter(_ -> ProcStat.alive(pid, start)).map(ProcessHandle::destroy)
+                    .orElse(false);
         }
         MethodHandle kill = Libc.KILL; // before the check, because the first use takes a while
         try {
-            if (ProcStat.alive(pid, start) && (int) kill.invokeExact((int) pid, signal.number()) != 0
-                    && ProcStat.alive(pid, start)) {
-                log.warn("cannot send SIG{} to process {}, which belongs to another user", signal, pid);
-            }
+            return ProcStat.alive(pid, start) && (int) kill.invokeExact((int) pid, signal.number()) == 0;
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -52,7 +56,8 @@ final class Signals {
         }
         String option = "--default-signal=HUP,INT,QUIT";
         if (Machine.run(List.of(env, option, "true")).exitCode() != 0) {
-            log.warn("host programs inherit an ignored SIGHUP, SIGINT or SIGQUIT; install GNU coreutils, or start without `&` and `nohup`");
+            log.warn(
+                    "host programs inherit an ignored SIGHUP, SIGINT or SIGQUIT; install GNU coreutils, or start without `&` and `nohup`");
             return List.of();
         }
         return List.of(env, option);

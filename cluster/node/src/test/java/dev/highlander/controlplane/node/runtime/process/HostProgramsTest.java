@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -166,12 +167,13 @@ class HostProgramsTest {
     @ParameterizedTest
     @CsvSource({"PROCESS, TERM", "PROCESS, INT", "PROCESS, QUIT", "PROCESS, USR1", "EXCLUSIVE_RUN, QUIT"})
     void aStopSignalDescendsThroughShellsAndEndsAtAPool(Mode mode, HostSignal signal) throws Exception {
-        Files.writeString(directory.resolve("pool"), """
-                $SIG{$ARGV[0]} = sub { system "echo pool >>steps" };
-                if (!fork) { exec "sh", "-c", "trap 'echo task >>steps; exit' $ARGV[0]; echo \\$\\$ >task.pid; while :; do sleep 0.05; done" }
-                select undef, undef, undef, 0.05 until -e "go";
-                system "echo finished >>steps";
-                """);
+        Files.writeString(directory.resolve("pool"),
+                """
+                        $SIG{$ARGV[0]} = sub { system "echo pool >>steps" };
+                        if (!fork) { exec "sh", "-c", "trap 'echo task >>steps; exit' $ARGV[0]; echo \\$\\$ >task.pid; while :; do sleep 0.05; done" }
+                        select undef, undef, undef, 0.05 until -e "go";
+                        system "echo finished >>steps";
+                        """);
         Files.writeString(directory.resolve("start"), "trap : " + signal + "; perl pool " + signal + " | tee; true");
         runtime.start(script(mode, "ulimit -c 0; sh start; true").host(new HostProgram(mode, "", "", signal)).build());
         assertThat(isAlive("task")).isTrue();
@@ -211,6 +213,15 @@ class HostProgramsTest {
         assertThat(runtime.commandPid(attempt)).contains(pid("worker"));
         runtime.kill(attempt);
         assertThat(runtime.commandPid(attempt)).isEmpty();
+    }
+
+    @Test
+    void anExitAfterASignalIsAnOrdinaryExit() throws Exception {
+        runtime.start(script(Mode.PROCESS, "trap 'exit 7' USR2; echo $$ >worker.pid; sleep 300 & wait").build());
+        long worker = pid("worker");
+        assertThat(runtime.signal(attempt, HostSignal.USR2)).isEqualTo(worker);
+        assertThat(exit().exitCode()).isEqualTo(7);
+        assertThatThrownBy(() -> runtime.signal(attempt, HostSignal.USR2)).hasMessageContaining("not running");
     }
 
     @Test

@@ -1,0 +1,57 @@
+package dev.highlander.app.operate;
+
+import dev.highlander.app.UserError;
+import dev.highlander.reconcile.internal.HostSignal;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code highlander signal}. */
+@Command(name = "signal", mixinStandardHelpOptions = true, description = {
+    "Sends a signal to the command of a host program, on whichever server.",
+    "The command's children do not get it, so a start script must exec its worker."}, footer = {"", "Examples:",
+        "  highlander signal web HUP", "",
+        "Exit code 0 once it is sent, 1 if nothing runs or its server does not respond, 2 for a usage error or an unreachable controller."})
+public final class SignalCommand extends ConsoleCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The workload, as web or default/web. The name of a process with copies means all of them.")
+    String name = "";
+
+    @Parameters(index = "1", paramLabel = "SIGNAL", description = "Its name, such as HUP or SIGUSR1.")
+    String signal = "";
+
+    @Mixin
+    WorkloadChoice choice = new WorkloadChoice();
+
+    @Override
+    Optional<WorkloadSelection> selection() {
+        return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
+    }
+
+    @Override
+    int ask(ConsoleClient console) throws IOException, InterruptedException {
+        if (HostSignal.parse(signal).isEmpty()) {
+            throw new UserError(HostSignal.unknown(signal) + ", after the workload's name");
+        }
+        Map<String, String> query = new LinkedHashMap<>(choice.query(WorkloadChoice.checked(name)));
+        query.put("name", signal);
+        try {
+            out().println(console.order("api/workloads/" + name + "/signal", "signal", query).path("message").asText());
+            return ExitCode.OK;
+        } catch (ConsoleClient.RefusedException e) {
+            if (e.code() == HttpURLConnection.HTTP_BAD_METHOD) {
+                throw new UserError("signals need controllers of version 0.10.0 or later");
+            }
+            if (e.code() == HttpURLConnection.HTTP_NOT_FOUND) {
+                throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+}
