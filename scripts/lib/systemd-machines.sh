@@ -9,6 +9,9 @@ command -v debootstrap >/dev/null && command -v systemd-nspawn >/dev/null || fai
 [ "${PRIVATE_MOUNTS_OF:-}" = $$ ] || PRIVATE_MOUNTS_OF=$$ exec unshare --mount "$0" "$@"
 
 root_packages=systemd-sysv,dbus,cron,logrotate,nginx,sudo,procps,iproute2,dnsmasq-base,openssl,redis-server,exim4-daemon-light
+# For the two suites that move an app, which so share one root.
+# shellcheck disable=SC2034
+app_packages=supervisor,gunicorn,celery,python3-redis,curl,rsync,bubblewrap
 
 build_root() {
   rm -rf "$root.part"
@@ -16,7 +19,7 @@ build_root() {
   printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/locale/*' >"$root.part/etc/dpkg/dpkg.cfg.d/quick"
   unshare --mount --pid --fork --mount-proc debootstrap --variant=minbase --include=$root_packages \
     trixie "$root.part" "${HIGHLANDER_DEBIAN_MIRROR:-$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)}"
-  rm -f "$root.part"/etc/systemd/system/{multi-user.target.wants/{cron,nginx,redis-server,exim4}.service,timers.target.wants/*}
+  rm -f "$root.part"/etc/systemd/system/{multi-user.target.wants/{cron,nginx,redis-server,exim4,supervisor}.service,timers.target.wants/*}
   echo server >"$root.part/etc/hostname"
   echo '127.0.0.1 localhost server' >"$root.part/etc/hosts"
   mv -T "$root.part" "$root"
