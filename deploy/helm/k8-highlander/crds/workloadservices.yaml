@@ -402,7 +402,7 @@ spec:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: The time between SIGTERM and SIGKILL.
+                  description: The time between the stop signal and SIGKILL.
                 gracePeriod:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
@@ -3632,6 +3632,290 @@ spec:
                   maxLength: 253
                   description: The server of a host program. With `failover` it runs elsewhere while that server is away;
                     otherwise it waits.
+                livenessProbe:
+                  type: object
+                  properties:
+                    exec:
+                      type: object
+                      properties:
+                        command:
+                          type: array
+                          items:
+                            type: string
+                    failureThreshold:
+                      type: integer
+                      format: int32
+                    grpc:
+                      type: object
+                      properties:
+                        port:
+                          type: integer
+                          format: int32
+                        service:
+                          type: string
+                    httpGet:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        httpHeaders:
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                              value:
+                                type: string
+                        path:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                        scheme:
+                          type: string
+                    initialDelaySeconds:
+                      type: integer
+                      format: int32
+                    periodSeconds:
+                      type: integer
+                      format: int32
+                    successThreshold:
+                      type: integer
+                      format: int32
+                    tcpSocket:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      format: int64
+                    timeoutSeconds:
+                      type: integer
+                      format: int32
+                  description: The main container's liveness probe. If it fails, the program is stopped and restarted.
+                readinessProbe:
+                  type: object
+                  properties:
+                    exec:
+                      type: object
+                      properties:
+                        command:
+                          type: array
+                          items:
+                            type: string
+                    failureThreshold:
+                      type: integer
+                      format: int32
+                    grpc:
+                      type: object
+                      properties:
+                        port:
+                          type: integer
+                          format: int32
+                        service:
+                          type: string
+                    httpGet:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        httpHeaders:
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                              value:
+                                type: string
+                        path:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                        scheme:
+                          type: string
+                    initialDelaySeconds:
+                      type: integer
+                      format: int32
+                    periodSeconds:
+                      type: integer
+                      format: int32
+                    successThreshold:
+                      type: integer
+                      format: int32
+                    tcpSocket:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      format: int64
+                    timeoutSeconds:
+                      type: integer
+                      format: int32
+                  description: The main container's readiness probe. The workload is healthy only while it passes.
+                startupProbe:
+                  type: object
+                  properties:
+                    exec:
+                      type: object
+                      properties:
+                        command:
+                          type: array
+                          items:
+                            type: string
+                    failureThreshold:
+                      type: integer
+                      format: int32
+                    grpc:
+                      type: object
+                      properties:
+                        port:
+                          type: integer
+                          format: int32
+                        service:
+                          type: string
+                    httpGet:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        httpHeaders:
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                              value:
+                                type: string
+                        path:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                        scheme:
+                          type: string
+                    initialDelaySeconds:
+                      type: integer
+                      format: int32
+                    periodSeconds:
+                      type: integer
+                      format: int32
+                    successThreshold:
+                      type: integer
+                      format: int32
+                    tcpSocket:
+                      type: object
+                      properties:
+                        host:
+                          type: string
+                        port:
+                          x-kubernetes-int-or-string: true
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      format: int64
+                    timeoutSeconds:
+                      type: integer
+                      format: int32
+                  description: The main container's startup probe. The other probes wait until it has passed.
+                lifecycle:
+                  type: object
+                  properties:
+                    postStart:
+                      type: object
+                      properties:
+                        exec:
+                          type: object
+                          properties:
+                            command:
+                              type: array
+                              items:
+                                type: string
+                        httpGet:
+                          type: object
+                          properties:
+                            host:
+                              type: string
+                            httpHeaders:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                  value:
+                                    type: string
+                            path:
+                              type: string
+                            port:
+                              x-kubernetes-int-or-string: true
+                            scheme:
+                              type: string
+                        sleep:
+                          type: object
+                          properties:
+                            seconds:
+                              type: integer
+                              format: int64
+                        tcpSocket:
+                          type: object
+                          properties:
+                            host:
+                              type: string
+                            port:
+                              x-kubernetes-int-or-string: true
+                    preStop:
+                      type: object
+                      properties:
+                        exec:
+                          type: object
+                          properties:
+                            command:
+                              type: array
+                              items:
+                                type: string
+                        httpGet:
+                          type: object
+                          properties:
+                            host:
+                              type: string
+                            httpHeaders:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                  value:
+                                    type: string
+                            path:
+                              type: string
+                            port:
+                              x-kubernetes-int-or-string: true
+                            scheme:
+                              type: string
+                        sleep:
+                          type: object
+                          properties:
+                            seconds:
+                              type: integer
+                              format: int64
+                        tcpSocket:
+                          type: object
+                          properties:
+                            host:
+                              type: string
+                            port:
+                              x-kubernetes-int-or-string: true
+                    stopSignal:
+                      type: string
+                  description: The main container's `postStart` and `preStop` hooks, and its `stopSignal`, such as SIGQUIT.
                 replicas:
                   type: integer
                   format: int32
