@@ -69,6 +69,9 @@ class CommandsTest {
         "validat x.yaml           | highlander: unknown command validat (did you mean validate?);",
         "bench jmh --itrations 1  | highlander bench jmh: unknown option --itrations (did you mean --iterations?);",
         "history backup           | highlander history: this command lists changes of leadership; for a job's history, use \"highlander runs backup\";",
+        "status report            | highlander status: this command shows the controller's state; for a workload's, use \"highlander describe report\";",
+        "start worker             | highlander: unknown command start (\"resume\" starts a suspended workload,",
+        "list                     | highlander: unknown command list (\"workloads\" lists the workloads,",
         "up surplus               | highlander up: unknown argument surplus;",
         "up --api-port many       | highlander up: Invalid value for option '--api-port'",
         "validate                 | highlander validate: Missing required parameter: 'FILE'"})
@@ -110,6 +113,14 @@ class CommandsTest {
     void everyCommandKnowsTheVersion(String line) {
         assertThat(run(line.split(" "))).isZero();
         assertThat(out.toString()).startsWith("highlander " + Version.text() + " on Java ");
+    }
+
+    @Test
+    void validateNamesTheWorkloadsButNoUnusedStore(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("config.yaml"),
+                "workloads: {processes: [{name: worker, command: [sleep, '900']}]}\n");
+        assertThat(run("validate", file.toString())).isZero();
+        assertThat(out.toString().lines()).containsExactly(file + " can be used: process default/worker");
     }
 
     @Test

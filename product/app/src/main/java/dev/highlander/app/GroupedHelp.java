@@ -9,15 +9,18 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /** Lists the commands by what they are for. A group without an installed command is left out. */
 final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
-            new Group("Run jobs",
-                    List.of("up", "import", "validate", "reload", "run", "runs", "logs", "stop", "notify", "servers")),
-            new Group("Inspect", List.of("status", "workloads", "describe", "events", "pods", "doctor")),
-            new Group("Operate workloads", List.of("restart", "signal", "suspend", "resume", "pause", "unpause")),
-            new Group("Guard workloads", List.of("inject", "uninject", "switchover", "drill", "lock")),
-            new Group("Run controllers",
+            new Group("Run jobs and workers on servers",
+                    List.of("up", "import", "validate", "reload", "run", "runs", "logs", "stop", "notify", "servers",
+                            "store", "lock")),
+            new Group("Inspect, on servers or Kubernetes",
+                    List.of("status", "workloads", "describe", "events", "pods", "doctor")),
+            new Group("Operate workloads, on servers or Kubernetes",
+                    List.of("restart", "signal", "suspend", "resume", "pause", "unpause")),
+            new Group("Guard workloads on Kubernetes", List.of("inject", "uninject", "switchover", "drill")),
+            new Group("Run controllers, mostly on Kubernetes",
                     List.of("controller", "leader", "history", "step-down", "epoch", "raft", "shards")),
-            new Group("Run the embedded cluster",
-                    List.of("apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")));
+            new Group("Run the embedded Kubernetes in parts",
+                    List.of("apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "envtest")));
 
     private record Group(String title, List<String> commands) {}
 

@@ -6,6 +6,7 @@ import dev.highlander.resources.document.NearestName;
 import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -15,6 +16,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Prints errors: a user's mistake as one line, and an internal error with its stack trace. */
 final class PlainErrors implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
+    private static final Map<String, String> OTHER_TOOLS_COMMANDS = Map.of(
+            "start", "\"resume\" starts a suspended workload, and \"run\" starts a cron job's run",
+            "list", "\"workloads\" lists the workloads, and \"runs\" the runs");
+
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
         if (failure instanceof UserError || failure instanceof ManifestException) {
@@ -51,6 +56,9 @@ final class PlainErrors implements CommandLine.IExecutionExceptionHandler, Comma
                     .names())));
         } else {
             known.addAll(command.subcommands().keySet());
+        }
+        if (command.parent() == null && OTHER_TOOLS_COMMANDS.containsKey(name)) {
+            return "unknown command " + name + " (" + OTHER_TOOLS_COMMANDS.get(name) + ")";
         }
         return "unknown " + (option ? "option " : known.isEmpty() ? "argument " : "command ") + name
                 + NearestName.of(name, known).map(meant -> " (did you mean " + meant + "?)").orElse("");

@@ -86,7 +86,7 @@ final class ValidateCommand implements Runnable {
                     .ifPresent(sign -> spec.commandLine().getErr().println(Problem.warning(sign.at(), "",
                             sign.expected()
                                     + ". Until then no workload is removed, and a reload that would remove one is rejected")));
-            spec.commandLine().getOut().println(file + " can be used: " + loaded.config());
+            spec.commandLine().getOut().println(file + " can be used: " + ConfigSummary.of(loaded.config()));
             printNextTimes(loaded.config().workloads());
         }
     }

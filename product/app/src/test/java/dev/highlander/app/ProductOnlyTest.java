@@ -32,8 +32,9 @@ class ProductOnlyTest {
     @Test
     void theHelpOffersOnlyWhatIsInstalled() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).containsSubsequence("Run jobs:", "import", "validate", "runs", "Guard workloads:",
-                "inject", "Other commands:", "version").doesNotContain("Run the embedded cluster:");
+        assertThat(out.toString()).containsSubsequence("Run jobs and workers on servers:", "import", "validate", "runs",
+                "Guard workloads on Kubernetes:",
+                "inject", "Other commands:", "version").doesNotContain("Run the embedded Kubernetes");
         assertThat(out.toString()).contains("highlander controller --config", "doctor")
                 .doesNotContain("highlander up", "bench", "apiserver");
     }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 
 /** Runs a cluster and its singletons in the foreground. */
 @Command(name = "up", mixinStandardHelpOptions = true, description = {
-    "Starts the embedded cluster and a singleton controller in this process.",
+    "Runs a file's jobs and workers on this machine, with the embedded cluster.",
     "Stays in the foreground; Ctrl-C stops it and everything that it runs."}, footer = {"", "Examples:",
         "  highlander up                                  the quick start, with its data in ~/.highlander",
         "  highlander up --config my.yaml --port 9090     your own workloads, the console on another port",

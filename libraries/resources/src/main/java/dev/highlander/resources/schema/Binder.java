@@ -66,11 +66,29 @@ public final class Binder {
         for (Map.Entry<String, Value.Member> member : mapping.members().entrySet()) {
             if (!known.contains(member.getKey())) {
                 unknown = true;
-                problems.add(
-                        unknownName(member.getValue().nameAt(), join(path, member.getKey()), member.getKey(), known));
+                Location at = member.getValue().nameAt();
+                String name = member.getKey();
+                List<String> parents = parentsOf(shape, name);
+                problems.add(parents.isEmpty() || synonymHint(name, known).isPresent()
+                        ? unknownName(at, join(path, name), name, known)
+                        : Problem.missing(at, join(path, name), "unknown field")
+                                .hinting(Optional.of("it belongs under `" + String.join("` or `", parents) + "`")));
             }
         }
         return unknown;
+    }
+
+    /** The fields of a record whose own records have a field of this name. */
+    private List<String> parentsOf(Shape shape, String name) {
+        List<String> parents = new ArrayList<>();
+        for (Shape.Named field : shape.fields(dialect)) {
+            Shape.Kind kind = field.kind() instanceof Shape.Kind.Maybe(Shape.Kind inner) ? inner : field.kind();
+            if (kind instanceof Shape.Kind.Nested(Shape nested)
+                    && nested.fields(dialect).stream().anyMatch(child -> child.name().equals(name))) {
+                parents.add(field.name());
+            }
+        }
+        return parents;
     }
 
     /** Creates the error for an unknown name, suggesting the closest known one. */

@@ -216,11 +216,13 @@ class ConfigReaderTest {
                       timeout: 60
                       retries: 2
                       directory: /srv
+                      memoryLimit: 100Mi
                       script:
                         commands:
                           - echo status: ok
                 """))).contains("timeout: unknown field; set it with `activeDeadlineSeconds`",
                 "retries: unknown field; set it with `backoffLimit`",
+                "memoryLimit: unknown field; it belongs under `resources`",
                 "directory: unknown field; set it with `workingDir`", "put it in quotes");
     }
 

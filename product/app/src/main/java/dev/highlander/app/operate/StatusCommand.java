@@ -7,10 +7,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 
 /** Prints a controller's status. */
 @Command(name = "status", mixinStandardHelpOptions = true, description = "Shows a controller's state: the leader, its store, its cluster, its workloads.", footer = {
@@ -29,6 +32,16 @@ public final class StatusCommand extends ConsoleCommand {
     boolean watch;
 
     private final InstantSource clock = InstantSource.system();
+
+    /** Whoever names a workload expects its state. */
+    @Parameters(arity = "0..1", hidden = true)
+    void rejectName(@Nullable String name) {
+        if (name != null) {
+            throw new ParameterException(spec.commandLine(),
+                    "this command shows the controller's state; for a workload's, use \"" + spec.root().name()
+                            + " describe " + name + "\"");
+        }
+    }
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
