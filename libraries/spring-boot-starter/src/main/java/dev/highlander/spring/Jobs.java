@@ -15,10 +15,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.MethodIntrospector;
@@ -44,6 +44,7 @@ final class Jobs implements BeanPostProcessor {
     private final Map<Method, Job> jobs = new ConcurrentHashMap<>();
     private final Map<String, Declared> byName = new ConcurrentHashMap<>();
     private volatile Runnable onDeclared = () -> {};
+    private volatile Consumer<String> onName = name -> {};
 
     /** A job, and where it is declared. */
     record Declared(Job job, String bean, Method method) {
@@ -72,6 +73,7 @@ final class Jobs implements BeanPostProcessor {
                                     + ", so one would suppress the other; give each a name of its own");
                 }
                 byName.put(name, declared);
+                onName.accept(name);
                 // A placeholder in the name may have changed too.
                 byName.values().removeIf(old -> old.place().equals(declared.place()) && !old.job().name().equals(name));
             }
@@ -83,7 +85,7 @@ final class Jobs implements BeanPostProcessor {
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         for (Declared declared : byName.values()) {
-            if (declared.bean().equals(beanName) && !isGuarded(bean)) {
+            if (declared.bean().equals(beanName) && !JobProxies.isGuarded(bean)) {
                 throw new IllegalStateException("@RunOnce on " + declared.place()
                         + ": the scheduler would call the bean"
                         + " without its proxy, and so run the job on every replica. This happens in a circular reference"
@@ -91,6 +93,7 @@ final class Jobs implements BeanPostProcessor {
             }
         }
         if (byName.values().stream().anyMatch(declared -> declared.bean().equals(beanName))) {
+            JobProxies.restoreOrder(bean);
             onDeclared.run();
         }
         return bean;
@@ -101,6 +104,12 @@ final class Jobs implements BeanPostProcessor {
         onDeclared = action;
     }
 
+    /** Calls the action with the name of each job, now and when another is declared. It may get a name twice. */
+    void onName(Consumer<String> action) {
+        onName = action;
+        byName.keySet().forEach(action);
+    }
+
     Optional<Declared> named(String name) {
         return Optional.ofNullable(byName.get(name));
     }
@@ -108,16 +117,6 @@ final class Jobs implements BeanPostProcessor {
     /** By name. */
     List<Declared> all() {
         return byName.values().stream().sorted(Comparator.comparing(declared -> declared.job().name())).toList();
-    }
-
-    private static boolean isGuarded(Object bean) {
-        for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
-            if (Arrays.stream(proxy.getAdvisors())
-                    .anyMatch(advisor -> advisor.getAdvice() instanceof RunOnceInterceptor)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** The job of an annotated method. */

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +15,10 @@ import org.springframework.beans.factory.ObjectProvider;
 
 /** Publishes Micrometer metrics about the leadership and the runs of {@link RunOnce} methods. */
 final class Metrics implements MeterBinder, RunListener {
+    private static final List<String> OUTCOMES = List.of("success", "failure", "timeout", "lost");
+    private static final List<String> SKIP_REASONS = List.of("already_started", "busy", "outdated", "delay", "gave_up",
+            "store_error");
+
     private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
     private final ObjectProvider<Leadership> leadership;
     private final Map<String, AtomicInteger> overdue = new ConcurrentHashMap<>();
@@ -33,21 +38,36 @@ final class Metrics implements MeterBinder, RunListener {
                 .register(registry);
     }
 
+    /** Publishes a job's meters at zero, because Prometheus sees no increase in a series that begins at 1. */
+    void declare(String job) {
+        OUTCOMES.forEach(outcome -> runs(job, outcome));
+        SKIP_REASONS.forEach(reason -> skips(job, reason));
+        overdue.computeIfAbsent(job, this::registerOverdue);
+    }
+
     @Override
     public void ran(String job, String outcome, Duration duration) {
-        Timer.builder("highlander.job.runs").description("Runs of a @RunOnce method on this replica")
-                .tags("name", job, "outcome", outcome).register(registries).record(duration);
+        runs(job, outcome).record(duration);
     }
 
     @Override
     public void skipped(String job, String reason) {
-        Counter.builder("highlander.job.skips").description("Scheduled times that this replica did not run")
-                .tags("name", job, "reason", reason).register(registries).increment();
+        skips(job, reason).increment();
     }
 
     @Override
     public void overdue(String job, int runs) {
         overdue.computeIfAbsent(job, this::registerOverdue).set(runs);
+    }
+
+    private Timer runs(String job, String outcome) {
+        return Timer.builder("highlander.job.runs").description("Runs of a @RunOnce method on this replica")
+                .tags("name", job, "outcome", outcome).register(registries);
+    }
+
+    private Counter skips(String job, String reason) {
+        return Counter.builder("highlander.job.skips").description("Scheduled times that this replica did not run")
+                .tags("name", job, "reason", reason).register(registries);
     }
 
     /** Micrometer warns of a gauge that is registered twice. */

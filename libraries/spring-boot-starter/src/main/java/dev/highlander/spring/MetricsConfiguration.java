@@ -11,7 +11,9 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass(MeterBinder.class)
 final class MetricsConfiguration {
     @Bean
-    Metrics highlanderMetrics(ObjectProvider<Leadership> leadership) {
-        return new Metrics(leadership);
+    Metrics highlanderMetrics(ObjectProvider<Leadership> leadership, ObjectProvider<Jobs> jobs) {
+        Metrics metrics = new Metrics(leadership);
+        jobs.ifAvailable(all -> all.onName(metrics::declare));
+        return metrics;
     }
 }

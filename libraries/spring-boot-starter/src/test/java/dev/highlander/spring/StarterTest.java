@@ -40,10 +40,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.AbstractAdvisingBeanPostProcessor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -57,6 +62,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -120,6 +127,40 @@ class StarterTest {
     void theMethodsExceptionReachesTheCaller() {
         replica.withBean(Failing.class).run(context -> assertThatThrownBy(context.getBean(Failing.class)::write)
                 .isInstanceOf(IOException.class).hasMessage("disk full"));
+    }
+
+    @Test
+    void aJobsMetersAreZeroBeforeItsFirstRunAlsoIfItsBeanIsLazy() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        reporting.withBean("yearly", Yearly.class, () -> new Yearly(runs::add), bean -> bean.setLazyInit(true))
+                .run(context -> {
+                    context.getBean(Metrics.class).bindTo(meters);
+                    assertThat(meters.get("highlander.job.runs").tags("name", "report", "outcome", "failure").timer()
+                            .count()).isZero();
+                    assertThat(meters.get("highlander.job.skips").tag("reason", "store_error").counter().count()).isZero();
+
+                    context.getBean(Yearly.class);
+                    assertThat(meters.get("highlander.job.runs").tag("name", "yearly").timers()).hasSize(4);
+                });
+    }
+
+    @Test
+    void adviceThatIsPutBeforeAllOthersRetriesWithinTheRun() {
+        replica.withPropertyValues(LONG_AGO).withBean(RetryOnce.class).withBean(Report.class, () -> new Report(run -> {
+            runs.add(run);
+            throw new IllegalStateException("attempt " + runs.size());
+        })).run(context -> assertThatThrownBy(context.getBean(Report.class)::write).hasMessage("attempt 2"));
+
+        assertThat(runs).extracting(ScheduledRun::epoch).containsExactly(new Epoch(1), new Epoch(1));
+    }
+
+    @Test
+    void anAsyncJobHoldsItsLeaseOnTheThreadThatRunsIt() {
+        replica.withUserConfiguration(Asynchronous.class).withBean(Background.class, () -> new Background(runs::add))
+                .withBean(RetryOnce.class).run(context -> {
+                    context.getBean(Background.class).write();
+                    await().atMost(BOUND).until(() -> runs.size() == 1);
+                });
     }
 
     @Test
@@ -521,6 +562,40 @@ class StarterTest {
 
         @Scheduled(fixedRateString = "${job.period}")
         @RunOnce("report")
+        void write() {
+            runs.accept(ScheduledRun.current());
+        }
+    }
+
+    /** Adds its advice as Spring 7 does for {@code @Retryable}. */
+    @SuppressWarnings("serial")
+    static class RetryOnce extends AbstractAdvisingBeanPostProcessor {
+        RetryOnce() {
+            MethodInterceptor retry = call -> {
+                try {
+                    return ((ProxyMethodInvocation) call).invocableClone().proceed();
+                } catch (IllegalStateException e) {
+                    return call.proceed();
+                }
+            };
+            advisor = new DefaultPointcutAdvisor(AnnotationMatchingPointcut.forMethodAnnotation(RunOnce.class), retry);
+            beforeExistingAdvisors = true;
+        }
+    }
+
+    @EnableAsync
+    static class Asynchronous {}
+
+    static class Background {
+        private final Consumer<ScheduledRun> runs;
+
+        Background(Consumer<ScheduledRun> runs) {
+            this.runs = runs;
+        }
+
+        @Async
+        @Scheduled(cron = "@yearly")
+        @RunOnce("background")
         void write() {
             runs.accept(ScheduledRun.current());
         }
