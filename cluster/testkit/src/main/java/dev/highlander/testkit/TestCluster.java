@@ -14,14 +14,18 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Queue;
 import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +43,15 @@ import org.jspecify.annotations.Nullable;
 public final class TestCluster implements AutoCloseable {
     private static final TrustedUser ADMIN = new TrustedUser("test-admin",
             List.of("system:masters", "system:authenticated"));
+    private static final NodeStreams SIMULATED_LOGS = (node, _) -> new ByteArrayInputStream(
+            ("node " + node + " is simulated and runs no process\n").getBytes(StandardCharsets.UTF_8));
 
     private final Deque<AutoCloseable> closed = new ArrayDeque<>();
+    private final Queue<KubernetesClient> handedOut = new ConcurrentLinkedQueue<>();
     private final Store store;
     private final ApiServer server;
     private final LocalClients clients;
+    /** The controllers' client. No test gets it, because a test may close its clients. */
     private final KubernetesClient admin;
     private final TimeSource time;
     // Guarded by this.
@@ -179,7 +187,8 @@ public final class TestCluster implements AutoCloseable {
         ClusterControllers controllers = ServiceLoader.load(ClusterControllers.class).findFirst()
                 .orElseThrow(() -> new IllegalStateException("controllers and nodes are not on the class path;"
                         + " add the test dependency dev.highlander:highlander-testkit-controllers"));
-        TestCluster cluster = new TestCluster(options);
+        TestCluster cluster = new TestCluster(
+                nodes > 0 && options.nodes() == null ? options.withNodeStreams(SIMULATED_LOGS) : options);
         try {
             cluster.closed.push(controllers.start(cluster.admin, nodes, cluster.time, options.clock()));
             return cluster;
@@ -189,13 +198,13 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Returns an administrator's client, which is closed with the cluster. */
+    /** Returns a new client of an administrator. Closing it affects no other; the cluster closes those that are left. */
     public KubernetesClient client() {
-        return admin;
+        return newClient(ADMIN);
     }
 
     /**
-     * Returns a client for another user, which is closed with the cluster.
+     * Like {@link #client()}, for another user.
      *
      * @param user the user's name, for example {@code system:serviceaccount:default:app}
      * @param groups the user's groups; {@code system:authenticated} is added
@@ -203,10 +212,12 @@ public final class TestCluster implements AutoCloseable {
     public KubernetesClient client(String user, String... groups) {
         List<String> all = new java.util.ArrayList<>(List.of(groups));
         all.add("system:authenticated");
-        KubernetesClient client = clients.client(new TrustedUser(user, all));
-        synchronized (this) {
-            closed.push(client);
-        }
+        return newClient(new TrustedUser(user, all));
+    }
+
+    private KubernetesClient newClient(TrustedUser user) {
+        KubernetesClient client = clients.client(user);
+        handedOut.add(client);
         return client;
     }
 
@@ -262,6 +273,9 @@ public final class TestCluster implements AutoCloseable {
     /** Stops watches and listeners and discards all data. Idempotent. */
     @Override
     public synchronized void close() {
+        while (!handedOut.isEmpty()) {
+            closed.push(handedOut.remove());
+        }
         IllegalStateException failure = null;
         while (!closed.isEmpty()) {
             try {

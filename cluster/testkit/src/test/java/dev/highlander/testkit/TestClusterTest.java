@@ -7,6 +7,7 @@ import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,9 @@ import org.junit.jupiter.api.Test;
 class TestClusterTest {
     @Test
     void aTestGetsAClusterWithItsNamespaces(TestCluster cluster, KubernetesClient client) {
-        assertThat(client).isSameAs(cluster.client());
+        client.resource(ClientContract.map("shared", "1")).create();
+
+        assertThat(cluster.client().configMaps().withName("shared").get()).isNotNull();
         assertThat(client.namespaces().list().getItems())
                 .extracting(namespace -> namespace.getMetadata().getName())
                 .containsExactlyInAnyOrder("default", "kube-system", "kube-public", "kube-node-lease");
@@ -35,6 +38,27 @@ class TestClusterTest {
         assertThatThrownBy(() -> cluster.client("nobody").configMaps().inNamespace("default").list())
                 .isInstanceOfSatisfying(KubernetesClientException.class,
                         refusal -> assertThat(refusal.getCode()).isEqualTo(403));
+    }
+
+    @Test
+    void anImpersonatedUserHasOnlyItsOwnRights(KubernetesClient client) {
+        KubernetesClient nobody = client.newClient(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                .withImpersonateUsername("nobody").build()).adapt(KubernetesClient.class);
+
+        assertThatThrownBy(() -> nobody.secrets().list()).isInstanceOfSatisfying(KubernetesClientException.class,
+                refusal -> assertThat(refusal.getCode()).isEqualTo(403));
+        assertThat(client.secrets().list().getItems()).isEmpty();
+    }
+
+    @Test
+    void aClosedClientLeavesTheOthersOpenUntilTheClusterCloses() {
+        KubernetesClient left;
+        try (TestCluster cluster = TestCluster.start()) {
+            left = cluster.client();
+            cluster.client().close();
+            assertThat(left.getHttpClient().isClosed()).isFalse();
+        }
+        assertThat(left.getHttpClient().isClosed()).isTrue();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.utils.ImpersonatorInterceptor;
 import java.util.Map;
 
 /** Creates fabric8 HTTP clients that call a {@link Handler} directly. */
@@ -30,6 +31,8 @@ final class LocalHttpClientFactory implements HttpClient.Factory {
         LocalHttpClientBuilder builder = newBuilder();
         // fabric8 reads the retry limit from this tag, and retries ten times without it.
         builder.tag(config.getRequestConfig());
+        builder.addOrReplaceInterceptor(ImpersonatorInterceptor.NAME,
+                new ImpersonatorInterceptor(config.getRequestConfig()));
         Map<String, String> headers = config.getCustomHeaders();
         if (headers != null && !headers.isEmpty()) {
             builder.addOrReplaceInterceptor("headers", new Interceptor() {

@@ -68,6 +68,16 @@ class SimulatedControllersTest {
     }
 
     @Test
+    void theControllersOutliveAClosedClientAndAPodHasALog(TestCluster cluster) {
+        cluster.client().close();
+
+        KubernetesClient client = cluster.client();
+        client.resource(client.resource(deployment()).create()).waitUntilReady(1, TimeUnit.MINUTES);
+        assertThat(client.pods().resource(client.pods().list().getItems().getFirst()).getLog())
+                .contains("is simulated and runs no process");
+    }
+
+    @Test
     void startsWithPausedManualClock() {
         try (TestCluster cluster = TestCluster.withControllers(1,
                 TestCluster.Options.defaults().in(new ManualTime()))) {
