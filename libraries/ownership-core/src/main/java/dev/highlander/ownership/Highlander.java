@@ -74,6 +74,9 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Joins an election, and blocks until this process leads. Check {@link Ownership#isHeld} before each piece of work.
+     *
+     * <p>After an interrupt the process stays a candidate, and may lead later, because all calls with one name share an
+     * elector. It leaves the election when this object is closed.
      */
     public Ownership awaitLeadership(String name) throws InterruptedException {
         return leases.take(name);

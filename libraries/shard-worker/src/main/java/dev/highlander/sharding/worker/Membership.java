@@ -54,6 +54,8 @@ public final class Membership {
     /** The spec that the tenure saw last. */
     private @Nullable ShardInstanceSpec seen;
     private long waitingSince;
+    private long joinedAt;
+    private boolean warnedOfWait;
     private long reported;
     private Releases releases = new Releases();
     /** What the last accepted report said. The status cannot tell, because an older CRD drops a partial release. */
@@ -284,6 +286,8 @@ public final class Membership {
         releases = new Releases();
         reportedProgress = new Releases.Progress(0, null);
         waitingSince = time.nanos();
+        joinedAt = waitingSince;
+        warnedOfWait = false;
     }
 
     /** Handles the loss of the shard: waits for tasks in flight to end, then rejoins with a new token. */
@@ -302,6 +306,12 @@ public final class Membership {
         if (stopping) {
             finished = true;
             return Duration.ZERO;
+        }
+        if (!warnedOfWait && time.since(joinedAt).compareTo(lease) >= 0) {
+            warnedOfWait = true;
+            log.warn("shard={} config={} processes nothing, because no manager has admitted this worker for {} s;"
+                    + " check that a shard manager runs, and that no other worker has this shard's name",
+                    now.getSpec().shardId(), now.getSpec().config(), lease.toSeconds());
         }
         boolean displace = time.nanos() - waitingSince >= lease.toNanos();
         Optional<ShardInstanceStatus> status = WorkerStatuses.candidate(now.statusOrSilent(), self(State.Acting),

@@ -3,6 +3,10 @@ package dev.highlander.sharding.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.highlander.resources.shard.HashRange;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardInstanceSpec;
@@ -17,11 +21,13 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The order of a worker's steps during a handover. */
 class MembershipTest {
@@ -295,6 +301,34 @@ class MembershipTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(tenure.enter(0)).isEmpty();
         }
+    }
+
+    @Test
+    void aWorkerThatNoManagerAdmitsWarnsOnceAfterALease() {
+        Logger logger = (Logger) LoggerFactory.getLogger(Membership.class);
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Thread test = Thread.currentThread();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                if (Thread.currentThread().equals(test) && event.getLevel().equals(Level.WARN)) {
+                    warnings.add(event.getFormattedMessage());
+                }
+            }
+        };
+        appender.start();
+        logger.addAppender(appender);
+        try {
+            membership.turn();
+            for (int seconds = 0; seconds < 90; seconds += 10) {
+                membership.turn();
+                assertThat(warnings).hasSize(seconds < 30 ? 0 : 1);
+                time.pass(Duration.ofSeconds(10));
+            }
+        } finally {
+            logger.detachAppender(appender);
+        }
+        assertThat(warnings.getFirst()).contains("shard=a", "no manager");
     }
 
     @Test
