@@ -42,8 +42,10 @@ class TestClusterTest {
 
     @Test
     void anImpersonatedUserHasOnlyItsOwnRights(KubernetesClient client) {
-        KubernetesClient nobody = client.newClient(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                .withImpersonateUsername("nobody").build()).adapt(KubernetesClient.class);
+        KubernetesClient nobody = client
+                .newClient(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                        .withImpersonateUsername("nobody").build())
+                .adapt(KubernetesClient.class);
 
         assertThatThrownBy(() -> nobody.secrets().list()).isInstanceOfSatisfying(KubernetesClientException.class,
                 refusal -> assertThat(refusal.getCode()).isEqualTo(403));

@@ -40,6 +40,20 @@ class TestTiersTest {
     }
 
     @Test
+    void theSafetyRulesNameOnlyTestsThatExist() throws IOException {
+        Set<String> missing = new HashSet<>();
+        Pattern.compile("(?m)(\\w+)` \\|$").matcher(Files.readString(ROOT.resolve("docs/internals/safety-rules.md")))
+                .results().forEach(test -> missing.add("void " + test.group(1) + "("));
+        assertThat(missing).isNotEmpty();
+
+        for (String file : files) {
+            missing.removeIf(Files.readString(ROOT.resolve(file))::contains);
+        }
+
+        assertThat(missing).isEmpty();
+    }
+
+    @Test
     void everyTestClassIsInATier() throws IOException {
         List<String> sources = new ArrayList<>();
         for (String file : files) {

@@ -137,7 +137,8 @@ class StarterTest {
                     context.getBean(Metrics.class).bindTo(meters);
                     assertThat(meters.get("highlander.job.runs").tags("name", "report", "outcome", "failure").timer()
                             .count()).isZero();
-                    assertThat(meters.get("highlander.job.skips").tag("reason", "store_error").counter().count()).isZero();
+                    assertThat(meters.get("highlander.job.skips").tag("reason", "store_error").counter().count())
+                            .isZero();
 
                     context.getBean(Yearly.class);
                     assertThat(meters.get("highlander.job.runs").tag("name", "yearly").timers()).hasSize(4);

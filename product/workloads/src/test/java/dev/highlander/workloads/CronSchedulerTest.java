@@ -11,13 +11,16 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.net.URLDecoder;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the scheduler does from its cache alone, which shows while its lists of Jobs fail. */
+/** What the scheduler does while some of its requests fail. */
 @Tag("integration")
 class CronSchedulerTest {
     @AutoClose
@@ -54,6 +57,66 @@ class CronSchedulerTest {
         cluster.lead();
         cluster.until("it has reported the time, or tried to list the Jobs", () -> isMissed() || failedLists.get() > 0);
         assertThat(isMissed()).isEqualTo(reported);
+    }
+
+    @Test
+    void noRunStartsUntilTheJobsAndThenThePodsHaveBeenListed() {
+        schedule();
+        List<String> lists = new CopyOnWriteArrayList<>();
+        cluster.failing = request -> {
+            if (URLDecoder.decode(request.rawQuery(), UTF_8).contains(Marks.APP + "=c")) {
+                lists.add(request.rawPath());
+                return request.rawPath().endsWith("/pods");
+            }
+            return false;
+        };
+
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.until("it has tried twice", () -> lists.size() >= 4 || !cluster.all(Job.class).isEmpty());
+        assertThat(cluster.all(Job.class)).isEmpty();
+        assertThat(lists.getFirst()).endsWith("/jobs");
+
+        cluster.failing = _ -> false;
+        cluster.until("it runs", () -> !cluster.kubelet.running("c").isEmpty());
+    }
+
+    @Test
+    void aLateTimeDoesNotStartUntilItsRecordHasBeenReadAgain() {
+        schedule();
+        AtomicInteger reads = new AtomicInteger();
+        cluster.failing = request -> request.method().equals("GET")
+                && request.rawPath().contains("/workloadrecords/cronjob.") && reads.incrementAndGet() > 0;
+
+        cluster.pass(Duration.ofMinutes(5));
+        cluster.until("it has tried twice", () -> reads.get() >= 2 || !cluster.all(Job.class).isEmpty());
+        assertThat(cluster.all(Job.class)).isEmpty();
+
+        cluster.failing = _ -> false;
+        cluster.until("it runs", () -> !cluster.kubelet.running("c").isEmpty());
+    }
+
+    @Test
+    void aRunIsNotAdmittedUntilItHasTakenItsGroup() {
+        schedule("concurrencyGroup: db");
+        AtomicInteger writes = new AtomicInteger();
+        cluster.failing = request -> request.method().equals("POST") && request.rawPath().endsWith("/workloadrecords")
+                && !cluster.all(Job.class).isEmpty() && writes.incrementAndGet() > 0;
+
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.until("it has tried often", () -> writes.get() >= 5 || !cluster.kubelet.started("c").isEmpty());
+        assertThat(cluster.all(Job.class)).singleElement().matches(job -> new Run(job).held());
+
+        cluster.failing = _ -> false;
+        cluster.until("it runs", () -> !cluster.kubelet.running("c").isEmpty());
+    }
+
+    /** Returns when the leader has nothing to do until 12:01. */
+    private void schedule(String... fields) {
+        cluster.apply(WorkloadKind.CRON_JOB, "c",
+                "image: app, args: [c], timeZone: UTC, schedule: '1 * * * *', " + String.join(", ", fields));
+        cluster.lead();
+        cluster.until("it is scheduled", () -> !cluster.leader().runRecords().isEmpty());
+        cluster.idle();
     }
 
     private boolean isMissed() {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,25 @@ class ServerPlacementTest {
         await().atMost(LONG_WAIT).until(() -> !cluster.status("next").nextScheduleTime().isEmpty()
                 && cluster.all(CronJob.class).stream().anyMatch(job -> job.getMetadata().getName().equals("next")));
         assertThat(cluster.client.resource(unclaimed).get()).isNull();
+    }
+
+    @Test
+    void aClaimThatArrivesJustBeforeTheWithdrawalDefeatsIt() {
+        startRun("concurrencyPolicy: Allow");
+        Pod pod = bind(nextPod(), "one");
+        CompletableFuture<Pod> claimed = new CompletableFuture<>();
+        cluster.failing = request -> {
+            if (request.method().equals("DELETE") && request.rawPath().contains("/pods/") && !claimed.isDone()) {
+                claimed.complete(claim(cluster.client.resource(pod).require()));
+            }
+            return false;
+        };
+
+        silenceServerOne();
+        await().atMost(LONG_WAIT).until(claimed::isDone);
+        cluster.pass(Duration.ZERO);
+
+        assertThat(cluster.all(Pod.class)).containsExactly(claimed.join());
     }
 
     @Test

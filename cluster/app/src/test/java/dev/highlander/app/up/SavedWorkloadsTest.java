@@ -1,6 +1,8 @@
 package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.internal.deploy.WorkloadSet;
@@ -8,6 +10,8 @@ import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.PrivateFiles;
 import dev.highlander.controlplane.apiserver.ApiServer;
+import dev.highlander.controlplane.apiserver.http.Exchange;
+import dev.highlander.controlplane.apiserver.http.Handler;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.store.Store;
@@ -19,16 +23,21 @@ import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +46,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers with files of their own on one API server. {@code scripts/three-servers --deployments} runs real ones. */
 class SavedWorkloadsTest {
+
+    private static final String SECRET = "/api/v1/namespaces/kube-system/secrets/highlander-workloads-default";
     @TempDir
     Path folder;
 
@@ -46,8 +57,10 @@ class SavedWorkloadsTest {
     private final ApiServer api = ApiServer.over(store, ApiServerOptions.defaults(new ManualTime()));
     @AutoClose
     private final KubernetesClient client = EmbeddedCluster
-            .client(new LocalClients(api.handler(), new KubernetesSerialization()), "test");
+            .client(new LocalClients(this::handle, new KubernetesSerialization()), "test");
     private final ManualTime time = new ManualTime();
+    /** What happens once, before the next request with this method and path. */
+    private final Map<String, Handler> beforeNext = new ConcurrentHashMap<>();
 
     @Test
     void aServerThatMissedADeploymentLeadsWithTheSavedWorkloads() throws IOException {
@@ -104,6 +117,89 @@ class SavedWorkloadsTest {
         assertThat(deploy(two, "two", "blog.yaml", "worker")).contains("cannot save");
         assertThat(deploy(two, "two", "blog.yaml", "blog")).isEmpty();
         assertThat(names(two)).containsExactly("worker", "blog");
+    }
+
+    @Test
+    void aServerDoesNotLeadWhileItCannotReadTheSavedWorkloads() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        SharedWorkloads two = start("two");
+        assertThat(deploy(one, "one", "shop.yaml", "new")).isEmpty();
+
+        failNext("GET");
+        assertThat(two.beginTerm()).isFalse();
+
+        assertThat(two.beginTerm()).isTrue();
+        assertThat(names(two)).containsExactly("new");
+    }
+
+    @Test
+    void theWorkloadsInForceAreUnknownUntilTheStoreHasAnswered() throws IOException {
+        write("one", "shop.yaml", "old");
+        failNext("GET");
+
+        SharedWorkloads one = start("one");
+        assertThat(one.isKnown()).isFalse();
+
+        assertThat(one.beginTerm()).isTrue();
+        assertThat(one.isKnown()).isTrue();
+    }
+
+    /** The nodes are listed between the read of the set and its save. */
+    @ParameterizedTest
+    @ValueSource(strings = {"GET /api/v1/nodes", "PUT " + SECRET})
+    void twoSimultaneousSavesAreBothKept(String request) throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        SharedWorkloads two = start("two");
+        beforeNext.put(request, _ -> deploy(two, "two", "blog.yaml", "blog"));
+
+        assertThat(deploy(one, "one", "shop.yaml", "new")).isEmpty();
+
+        assertThat(names(one)).containsExactlyInAnyOrder("new", "blog");
+    }
+
+    @Test
+    void anEditWhoseSaveHasFailedIsSavedAfterARestart() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        failNext("PUT");
+
+        assertThatThrownBy(() -> deploy(one, "one", "shop.yaml", "new")).isInstanceOf(KubernetesClientException.class);
+
+        assertThat(names(one)).containsExactly("old");
+        assertThat(names(start("one"))).containsExactly("new");
+    }
+
+    @Test
+    void anotherServersSaveReachesTheLeadersController() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        List<WorkloadSet> applied = new CopyOnWriteArrayList<>();
+        one.connect(applied::add, () -> {});
+        try {
+            deploy(start("two"), "two", "shop.yaml", "new");
+            await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+                time.advance(Duration.ofSeconds(1));
+                return !applied.isEmpty();
+            });
+        } finally {
+            one.disconnect();
+        }
+
+        assertThat(applied.getFirst().workloads()).isEqualTo(load("two").config().workloads());
+    }
+
+    @Test
+    void aLeaderStepsDownWhenTheSavedWorkloadsBecomeUnreadable() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        AtomicBoolean steppedDown = new AtomicBoolean();
+        one.connect(_ -> {}, () -> steppedDown.set(true));
+        try {
+            client.secrets().inNamespace("kube-system").withName("highlander-workloads-default")
+                    .edit(secret -> secret.edit().addToData("workloads.json.gz", "AAAA").build());
+            assertThat(one.deploy(Set.of(), false, false)).isPresent();
+        } finally {
+            one.disconnect();
+        }
+
+        assertThat(steppedDown).isTrue();
     }
 
     @Test
@@ -185,6 +281,20 @@ class SavedWorkloadsTest {
     private void setVersion(String server, String version) {
         client.nodes().withName(server).editStatus(node -> node.edit().withNewStatus().withNewNodeInfo()
                 .withKubeletVersion("v1.34.0+highlander-" + version).endNodeInfo().endStatus().build());
+    }
+
+    private void handle(Exchange request) throws IOException {
+        Handler action = beforeNext.remove(request.method() + " " + request.rawPath());
+        if (action != null) {
+            action.handle(request);
+        }
+        api.handler().handle(request);
+    }
+
+    private void failNext(String method) {
+        beforeNext.put(method + " " + SECRET, _ -> {
+            throw new IOException("the store is away");
+        });
     }
 
     /** Returns the first, which leads. The second is off. */

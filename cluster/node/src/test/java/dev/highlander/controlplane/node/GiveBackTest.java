@@ -69,7 +69,7 @@ class GiveBackTest {
     }
 
     @Test
-    void theClaimOfAProgramThatHasRunStaysWhenItsRestartFails() throws Exception {
+    void theClaimOfAProgramThatHasRunStaysWhenItsVolumesBreak() throws Exception {
         create();
         Pod running = world.awaitReady("job");
         await().until(() -> Files.exists(starts));

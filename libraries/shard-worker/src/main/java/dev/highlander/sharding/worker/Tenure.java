@@ -32,6 +32,9 @@ public final class Tenure {
     private final LongSupplier clock;
     private final Runnable letGo;
     private final Set<Permit> inWork = ConcurrentHashMap.newKeySet();
+    /** Lets a test act between the first check of {@link #enter} and the registration of its permit. */
+    Runnable beforeRegistration = () -> {};
+
     private volatile String token;
     private volatile boolean admitting = true;
     private volatile Grant grant = Grant.NONE;
@@ -108,6 +111,7 @@ public final class Tenure {
             // Register the permit, then check ownership. A release does the reverse, so one of the two always sees the
             // other.
             Permit permit = new Permit(slot, new Epoch(seen.since.of(slot)), this::leave);
+            beforeRegistration.run();
             inWork.add(permit);
             if (grant.epoch == seen.epoch && admits(slot)) {
                 return Optional.of(permit);

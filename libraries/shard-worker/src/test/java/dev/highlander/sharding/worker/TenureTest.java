@@ -119,13 +119,33 @@ class TenureTest {
         assertThat(tenure.enter(HIGH_SLOT)).map(Permit::epoch).contains(new Epoch(5));
     }
 
+    /** The release sees no task, because it comes after the first check and before the permit is registered. */
     @Test
     void aSlotThatLeavesWhileATaskEntersGivesNoPermit() {
         own(LOW, HIGH);
-        atNextClockRead.add(() -> assign(2, "me", LOW));
+        tenure.beforeRegistration = () -> assign(2, "me", LOW);
 
         assertThat(tenure.enter(HIGH_SLOT)).isEmpty();
         assertThat(tenure.inWork()).isZero();
+    }
+
+    @Test
+    void aSlotThatLeavesAndReturnsWhileATaskEntersGivesItsNewEpoch() {
+        own(LOW, HIGH);
+        tenure.beforeRegistration = () -> {
+            assign(2, "me", LOW);
+            assign(3, "me", LOW, HIGH);
+        };
+
+        assertThat(tenure.enter(HIGH_SLOT)).map(Permit::epoch).contains(new Epoch(3));
+    }
+
+    @Test
+    void aLeaseThatEndsWhileATaskEntersGivesNoPermit() {
+        own(LOW);
+        tenure.beforeRegistration = () -> pass(LEASE);
+
+        assertThat(tenure.enter(LOW_SLOT)).isEmpty();
     }
 
     @Test

@@ -1,28 +1,23 @@
 package dev.highlander.guard.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.io.Closeable;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class AgentScopeTest {
     private final List<String> steps = new CopyOnWriteArrayList<>();
     private final AgentScope scope = new AgentScope((_, error) -> steps.add(error.toString()));
 
     @Test
-    void aSuccessorGetsThePodOnlyAfterTheLastThreadOfItsPredecessor(@TempDir Path folder) throws Exception {
-        PodLocks locks = new PodLocks();
-        Path file = folder.resolve("lock");
-        Closeable first = locks.acquire("pod", file);
+    void theEndWaitsForTheLastThreadAndClosesWhatThatHasOpened() throws Exception {
         Semaphore disk = new Semaphore(0);
         scope.own(() -> steps.add("socket closed"));
         scope.start("slow", () -> {
@@ -32,23 +27,28 @@ class AgentScopeTest {
         });
         await().until(disk::hasQueuedThreads);
 
-        try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            Future<Boolean> successor = threads.submit(() -> {
-                locks.acquire("pod", file).close();
-                return steps.add("successor");
-            });
-            Future<Boolean> ended = threads.submit(() -> {
-                scope.end();
-                first.close();
-                return true;
-            });
-            await().until(() -> !steps.isEmpty());
-            locks.acquire("another pod", folder.resolve("other")).close();
-            disk.release();
-            assertThat(ended.get() && successor.get()).isTrue();
-        }
+        FutureTask<Boolean> end = new FutureTask<>(() -> {
+            scope.end();
+            return steps.add("ended");
+        });
+        Thread.ofPlatform().daemon().start(end);
+        await().until(() -> !steps.isEmpty());
+        assertThatThrownBy(() -> end.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        disk.release();
+        end.get();
 
-        assertThat(steps).containsExactly("socket closed", "granted", "late socket closed", "successor");
+        assertThat(steps).containsExactly("socket closed", "granted", "late socket closed", "ended");
+    }
+
+    @Test
+    void aThreadThatDiesIsReported() throws InterruptedException {
+        Thread dying = scope.newThread(() -> {
+            throw new IllegalStateException("broken");
+        });
+        dying.start();
+        dying.join();
+
+        assertThat(steps).containsExactly("java.lang.IllegalStateException: broken");
     }
 
     @Test

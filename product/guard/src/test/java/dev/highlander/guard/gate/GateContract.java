@@ -19,8 +19,13 @@ import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -337,6 +342,150 @@ abstract class GateContract {
     }
 
     @Test
+    void theWatchdogAlsoKillsTheProgramOfASecondGate() throws Exception {
+        rig.watchdog("exec sleep 1000");
+        for (int gates = 0; gates < 2; gates++) {
+            Process gate = rig.running("echo $$ >main; " + IDLE);
+            signal(gate.pid(), "STOP");
+
+            rig.files.kill(rig.status(State.RUNNING).id(), 1);
+
+            eventually().until(() -> rig.hasEnded("main"));
+            signal(gate.pid(), "CONT");
+            assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+            Files.delete(rig.folder.resolve("started"));
+        }
+    }
+
+    /** The reaper is paused first, because it would wake the gate, which would put the session on the fuse. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReaperKillsASessionThatItsDeadGateNeverSaw(boolean stopping) throws Exception {
+        Process reaper = rig.runningOnHost("process",
+                "trap '' TERM; echo $PPID >gate.pid; : >started; until [ -e go ]; do sleep 0.05; done; "
+                        + "setsid sh -c 'echo $$ >unseen; : >escaped; exec sleep 1000' & wait");
+        long gate = Long.parseLong(rig.read("gate.pid"));
+        if (stopping) {
+            signal(reaper.pid(), "TERM");
+            rig.status(State.STOPPING);
+        }
+        signal(reaper.pid(), "STOP");
+        signal(gate, "STOP");
+        Files.createFile(rig.folder.resolve("go"));
+        rig.awaitFile("escaped");
+
+        signal(gate, "KILL");
+        signal(reaper.pid(), "CONT");
+
+        assertThat(reaper.waitFor()).isEqualTo(137);
+        assertThat(rig.hasEnded("unseen")).isTrue();
+    }
+
+    @Test
+    void aGrantWithAnotherEpochDoesNotExtendTheDeadline() throws Exception {
+        Process gate = rig.start(rig.container("trap '' TERM; " + IDLE));
+        long deadline = rig.holdUntil("started");
+
+        rig.files.grant(new Grant(rig.status(_ -> true).id(), 2, deadline + HOUR, false));
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.status(State.DONE).clock()).as("long before the grace period ends").isLessThan(deadline + 3000);
+    }
+
+    @Test
+    void aGrantThatLeavesNoTimeForAnOrderlyStopStartsNothing() throws Exception {
+        gate(Duration.ofMinutes(10), Duration.ZERO, IDLE);
+
+        rig.grant(1, 11_000);
+
+        assertThat(rig.statusAfter(30).state()).isEqualTo(State.WAITING);
+    }
+
+    @Test
+    void aProgramThatIgnoresTheGatesStopSignalIsKilledAfterItsGracePeriod() throws Exception {
+        Process gate = gate(LEASE, Duration.ofMillis(200), "trap '' TERM; " + IDLE);
+        long deadline = rig.grant(1, HOUR);
+        rig.awaitFile("started");
+
+        rig.files.grant(new Grant(rig.status(State.RUNNING).id(), 1, deadline, true));
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+    }
+
+    @Test
+    void withoutAGracePeriodAProgramGetsOneStopSignalAndTheRestOfItsLease() throws Exception {
+        Process gate = gate(LEASE, Duration.ZERO, "trap 'echo stop >>signals' TERM; " + IDLE);
+        long deadline = rig.grant(1, HOUR);
+        rig.awaitFile("started");
+
+        rig.files.grant(new Grant(rig.status(State.RUNNING).id(), 1, deadline, true));
+
+        rig.awaitFile("signals");
+        assertThat(rig.statusAfter(50).state()).isEqualTo(State.STOPPING);
+        assertThat(rig.read("signals")).isEqualTo("stop");
+        assertThat(gate.isAlive()).isTrue();
+    }
+
+    @Test
+    void aProgramWhoseLeaseIsNotRenewedGetsItsStopSignalBeforeTheDeadline() throws Exception {
+        rig.watchdog("exec sleep 1000");
+        Process gate = gate(Duration.ofSeconds(30), Duration.ZERO, "trap ': >clean; exit 0' TERM; " + IDLE);
+        eventually().until(() -> rig.grant(1, 700) > 0 && Files.exists(rig.folder.resolve("started")));
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.folder.resolve("clean")).exists();
+        assertThat(rig.status(State.DONE).flags()).contains(Flag.NOT_RENEWED);
+    }
+
+    @Test
+    void aLinkEndsItsAgentWhenItsWatchdogDies() throws Exception {
+        try (ServerSocketChannel agents = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            agents.bind(UnixDomainSocketAddress.of(rig.folder.resolve("agents")));
+            Process watchdog = rig.watchdog("echo $$ >link; exec bin/highlander-gate link agents gate/status");
+            try (SocketChannel _ = agents.accept()) {
+                watchdog.destroyForcibly();
+
+                eventually().until(() -> rig.hasEnded("link"));
+            }
+        }
+    }
+
+    @Test
+    void theAgentProcessDiesWithItsKeeper() throws Exception {
+        Process keeper = keeper("echo $$ >main; " + IDLE);
+        rig.awaitFile("started");
+
+        keeper.destroyForcibly();
+
+        eventually().until(() -> rig.hasEnded("main"));
+    }
+
+    @Test
+    void theKeeperKillsASilentAgentProcessBeforeItStartsAnother() throws Exception {
+        Process keeper = keeper(
+                "[ -e main ] && { [ -e /proc/$(cat main) ] && : >both; exit 0; }; echo $$ >main; echo; exec sleep 1000");
+
+        assertThat(keeper.waitFor()).isZero();
+        assertThat(rig.folder.resolve("both")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aKeeperRemovesOnlyItsOwnSocket(boolean replaced) throws Exception {
+        Process keeper = keeper(": >started; until [ -e go ]; do sleep 0.05; done");
+        rig.awaitFile("started");
+        Path socket = rig.folder.resolve("agents");
+        if (replaced) {
+            Files.move(Files.createFile(rig.folder.resolve("later")), socket, StandardCopyOption.ATOMIC_MOVE);
+        }
+
+        Files.createFile(rig.folder.resolve("go"));
+
+        assertThat(keeper.waitFor()).isZero();
+        assertThat(Files.exists(socket)).isEqualTo(replaced);
+    }
+
+    @Test
     void aWaitingGateThatIsToldToKillStartsNothing() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
         rig.files.kill(rig.status(State.WAITING).id(), 1);
@@ -575,6 +724,15 @@ abstract class GateContract {
         assertThat(oldProbe("standby", "0", "exec", "false")).isOne();
         gate.toHandle().destroy();
         assertThat(gate.waitFor()).isEqualTo(143);
+    }
+
+    private Process gate(Duration lease, Duration grace, String script) throws IOException {
+        return rig.start(words(List.of(rig.tools.program().toString(), "run", "--container"),
+                rig.files.options(lease, grace), List.of("--", "sh", "-c", script)));
+    }
+
+    private Process keeper(String agentProcess) throws IOException {
+        return rig.start(List.of(rig.tools.program().toString(), "keep", "agents", "--", "sh", "-c", agentProcess));
     }
 
     private static long bootClock() throws IOException {

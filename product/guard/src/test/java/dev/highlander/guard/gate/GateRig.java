@@ -151,7 +151,17 @@ final class GateRig implements AutoCloseable {
     public void close() {
         started.stream().flatMap(process -> Stream.concat(process.descendants(), Stream.of(process))).toList()
                 .forEach(ProcessHandle::destroyForcibly);
+        ProcessHandle.allProcesses().filter(this::worksInFolder).forEach(ProcessHandle::destroyForcibly);
         assertThat(folder).isDirectoryNotContaining("glob:**/sanitizer*");
+    }
+
+    /** Finds the orphans that a broken gate has left. */
+    private boolean worksInFolder(ProcessHandle process) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).equals(folder);
+        } catch (IOException _) {
+            return false; // it has ended, or is another user's
+        }
     }
 
     static void signal(long pid, String name) throws IOException, InterruptedException {

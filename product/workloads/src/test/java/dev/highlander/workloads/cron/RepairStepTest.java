@@ -81,6 +81,32 @@ class RepairStepTest {
         assertThat(hasSucceeded(TIME)).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, Never", "2, OnFailure"})
+    void theLastAttemptOfARunIsNotRestartedInPlace(int backoffLimit, String restartPolicy) {
+        model.edit("schedule: '1 * * * *', image: app, backoffLimit: " + backoffLimit);
+        model.cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec().setRestartPolicy("OnFailure");
+        model.succeed();
+        recordAttempt(job, RunResult.Interrupted);
+        model.settle();
+
+        assertThat(model.admitted).hasSize(2);
+        assertThat(model.admitted.getLast().getSpec().getTemplate().getSpec().getRestartPolicy())
+                .isEqualTo(restartPolicy);
+    }
+
+    @Test
+    void aFullQuotaDoesNotCostAJobWhoseTimeIsStillInTheBacklog() {
+        model.succeed();
+        model.jobs.remove(job);
+        model.backfill("11:01", "11:01");
+        model.end(model.admitted.getLast(), "Complete", "");
+        assertThat(CronRules.makeRoom(model.state())).isEmpty();
+
+        model.settle();
+        assertThat(CronRules.makeRoom(model.state())).isPresent();
+    }
+
     @Test
     void aBackfillThatTurnsOutToBeEvictedIsRetried() {
         model.succeed();

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an attempt's directory, and starts the supervisor in it. */
-final class Launcher {
+/** Writes an attempt's directory, and starts the supervisor in it. Not final, so that a test can lose the supervisor's report. */
+class Launcher {
     private static final Logger log = LoggerFactory.getLogger(Launcher.class);
     /** The start timeout, because a mount can hang on a network file system. */
     private static final int START_SECONDS = 30;

@@ -1,0 +1,329 @@
+package dev.highlander.controlplane.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.controlplane.node.network.HostPorts;
+import dev.highlander.controlplane.node.network.PodNetwork;
+import dev.highlander.controlplane.node.probe.Hooks;
+import dev.highlander.controlplane.node.probe.Prober;
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.ContainerHistory;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
+import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.testkit.ManualTime;
+import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What must precede a start on a node, and when it gives a pod back. The test calls the reconciler itself, with the version of the pod that a cache would have. */
+class StartAndGiveBackTest {
+
+    @AutoClose
+    @SuppressWarnings("NullAway.Init")
+    private static TestCluster cluster;
+
+    private final KubernetesClient client = cluster.client();
+    private final ManualTime time = new ManualTime();
+    @AutoClose
+    private final Events events = new Events(client, "test", null, time.clock(), time);
+    private final PodReports reports = new PodReports(client, events);
+    private final SimulatedRuntime containers = new SimulatedRuntime(time.clock());
+    private final ContainerRuntime runtime = (ContainerRuntime) Proxy.newProxyInstance(getClass().getClassLoader(),
+            new Class<?>[]{ContainerRuntime.class}, this::callRuntime);
+    @AutoClose
+    private final Prober prober = new Prober(runtime, "127.0.0.1");
+    private final Map<PodUid, Pod> cache = new HashMap<>();
+    private final String name = "pod-" + UUID.randomUUID();
+    private final Path directory;
+    private PodReconciler node;
+    private Callable<?> beforeStart = () -> true;
+    private boolean held;
+    private boolean waitsForLease;
+    private int starts;
+
+    StartAndGiveBackTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        this.node = newProcess();
+    }
+
+    /** Not in the field's initializer, because PIT runs a class many times in one JVM. */
+    @BeforeAll
+    static void startCluster() {
+        cluster = TestCluster.start();
+        cluster.client()
+                .resource(new ServiceAccountBuilder().withNewMetadata().withName("default").endMetadata().build())
+                .create();
+    }
+
+    @Test
+    void theClaimAndTheEpochAreStoredBeforeTheStart() throws Exception {
+        beforeStart = () -> {
+            assertThat(stored()).matches(StartClaim::isMade);
+            return assertThat(epochFile()).hasContent("5");
+        };
+
+        reconcile(create(run()));
+
+        assertThat(starts).isOne();
+    }
+
+    @Test
+    void aPodThatIsWithdrawnBeforeItsClaimDoesNotStart() throws Exception {
+        Pod cached = create(run());
+        client.resource(cached).delete();
+
+        reconcile(cached);
+
+        assertThat(starts).isZero();
+    }
+
+    @Test
+    void aRunThatAnEarlierProcessHasClaimedDoesNotStart() throws Exception {
+        Pod claimed = StartClaims.claim(create(run()), new PodState(), reports).orElseThrow();
+
+        reconcile(claimed);
+
+        assertThat(starts).isZero();
+        assertThat(stored().getStatus().getReason()).isEqualTo("MayHaveStarted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"6", "unreadable", "unwritable"})
+    void aPodDoesNotStartUnlessTheNodesFenceAdmitsAndRecordsItsEpoch(String fence) throws Exception {
+        if (fence.equals("unwritable")) {
+            Files.createDirectory(epochFile().resolveSibling(".new"));
+        } else {
+            Files.writeString(epochFile(), fence);
+        }
+
+        reconcile(create(run()));
+
+        assertThat(starts).isZero();
+    }
+
+    @Test
+    void theEpochOfANewOwnerIsRecordedForAPodThatRuns() throws Exception {
+        reconcile(create(run()));
+
+        reconcile(annotate(EpochFence.ANNOTATION, "7"));
+
+        assertThat(epochFile()).hasContent("7");
+    }
+
+    @Test
+    void aPodWaitsUntilItsPredecessorOfTheSameNameHasEnded() throws Exception {
+        Pod first = create(run());
+        reconcile(first);
+        client.resource(first).withGracePeriod(0).delete();
+
+        reconcile(create(run()));
+        assertThat(starts).isOne();
+
+        containers.kill(new Attempt(uid(first), "main", 0));
+        reconcile(stored());
+        assertThat(starts).isEqualTo(2);
+    }
+
+    @Test
+    void aPodThatHasEndedDoesNotStartOnANodeThatHasNoTraceOfIt() throws Exception {
+        Pod pod = create(NodeFixture.pod(name, "true").editSpec().withRestartPolicy("Never").endSpec());
+
+        reconcile(client.resource(pod.edit().editStatus().withPhase("Succeeded").endStatus().build()).updateStatus());
+
+        assertThat(starts).isZero();
+        assertThat(containers.list()).isEmpty();
+    }
+
+    @Test
+    void aPodThatIsGoneIsStoppedBeforeItIsForgotten() throws Exception {
+        Pod pod = create(run());
+        reconcile(pod);
+        cache.clear();
+
+        var _ = node.reconcile(uid(pod));
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> !containers.observe(uid(pod)).orElseThrow().lives());
+    }
+
+    @Test
+    void theDeletionOfAPodThatHasEndedSparesItsSuccessor() {
+        Pod first = create(run());
+        client.resource(first).withGracePeriod(0).delete();
+        Pod successor = create(run());
+
+        var _ = reports.delete(first);
+
+        assertThat(stored()).isEqualTo(successor);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aHeldPodIsNeitherClaimedNorStartedUntilItIsLetGo(boolean failover) throws Exception {
+        held = true;
+        reconcile(create(failover ? run() : NodeFixture.pod(name, "true")));
+        assertThat(starts).isZero();
+        assertThat(StartClaim.isMade(stored())).isFalse();
+
+        held = false;
+        reconcile(stored());
+        assertThat(starts).isOne();
+    }
+
+    @Test
+    void aPodThatIsGivenBackAfterARefusedStartNeverStarts() throws Exception {
+        failStarts(MachineFaults.refusal(new IOException("cannot fork")));
+        reconcile(create(run()));
+        beforeStart = () -> true;
+        time.pass(Duration.ofMinutes(1));
+
+        reconcile(annotate(StartClaim.GIVE_BACK, "true"));
+        node = newProcess();
+        reconcile(stored());
+
+        assertThat(stored()).matches(StartClaim::isGivenBack);
+        assertThat(starts).isZero();
+    }
+
+    @Test
+    void theClaimStaysAfterAStartWhoseOutcomeIsUnknown() throws Exception {
+        failStarts(new IOException("cannot read what the supervisor has written"));
+        reconcile(create(run()));
+
+        assertClaimStays();
+    }
+
+    @Test
+    void theClaimOfAProgramThatHasRunStaysWhenItsRestartFails() throws Exception {
+        reconcile(create(run()));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        failStarts(MachineFaults.refusal(new IOException("cannot fork")));
+        time.pass(Duration.ofMinutes(1));
+        reconcile(stored());
+
+        assertClaimStays();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, true, true", "2, 1, true, false", "3, 0, true, false", "3, 1, false, false"})
+    void aGuardThatKeepsFailingFailsItsPodOnlyBeforeTheProgramHasStarted(int exits, int code, boolean waiting,
+            boolean fails) {
+        Pod pod = create(run().editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
+                .addToNodeSelector(HostProgram.FAILOVER_NODE_LABEL, "true").endSpec());
+        Instant now = time.clock().instant();
+        ContainerState agent = new ContainerState.Exited(new Attempt(uid(pod), SharedAgent.AGENT, exits - 1), exits - 1,
+                "", now, now, code, "", "");
+        ContainerState gate = new ContainerState.Running(new Attempt(uid(pod), "main", 0), 0, "", now);
+        waitsForLease = waiting;
+
+        assertThat(FailingGuard.refusal(pod, Map.of(SharedAgent.AGENT, new ContainerHistory(agent, Optional.empty()),
+                "main", new ContainerHistory(gate, Optional.empty())), runtime).isPresent()).isEqualTo(fails);
+    }
+
+    private void assertClaimStays() throws Exception {
+        assertThat(PodNotice.START_FAILING.messageOf(stored())).isNotEmpty();
+        reconcile(annotate(StartClaim.GIVE_BACK, "true"));
+        assertThat(stored()).matches(StartClaim::isMade);
+    }
+
+    private void failStarts(Exception failure) {
+        beforeStart = () -> {
+            throw failure;
+        };
+    }
+
+    private @Nullable Object callRuntime(Object proxy, Method method, Object[] arguments) throws Exception {
+        if (method.getName().equals("start")) {
+            beforeStart.call();
+            starts++;
+        }
+        return switch (method.getName()) {
+            case "runsHostPrograms" -> true;
+            case "isWaitingForLease" -> waitsForLease;
+            default -> method.invoke(containers, arguments);
+        };
+    }
+
+    /** A node's process, which knows only what its runtime and its files tell it. */
+    private PodReconciler newProcess() throws IOException {
+        InstantSource clock = time.clock();
+        Hooks hooks = new Hooks(prober);
+        StartHealth health = new StartHealth(directory, clock, () -> {});
+        ClientReferences references = new ClientReferences(client, _ -> {});
+        PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, health,
+                clock, "127.0.0.1", Map.of());
+        return new PodReconciler(runtime, "127.0.0.1", new HostPorts(List.of("127.0.0.1"), time), clock,
+                new EpochFence(directory.resolve("epochs")),
+                new ContainerStarter(runtime, references, PodNetwork.NONE, volumes, reports, health, hooks, clock, "/",
+                        _ -> {}),
+                new RunningContainers(runtime, prober, new ContainerTerminator(runtime, hooks, _ -> {}), reports, time,
+                        clock, _ -> {}),
+                reports, volumes, uid -> Optional.ofNullable(cache.get(uid)), _ -> Optional.empty(), _ -> held,
+                Set.of(), Set.of());
+    }
+
+    private void reconcile(Pod cached) throws Exception {
+        cache.put(uid(cached), cached);
+        var _ = node.reconcile(uid(cached));
+    }
+
+    private PodBuilder run() {
+        return NodeFixture.pod(name, "true").editMetadata().addToAnnotations(StartClaim.FAILOVER, "*")
+                .addToAnnotations(EpochFence.ANNOTATION, "5").addNewOwnerReference().withApiVersion("batch/v1")
+                .withKind("Job").withName("job").withUid("job").endOwnerReference().endMetadata();
+    }
+
+    private Pod create(PodBuilder pod) {
+        return client.resource(pod.build()).create();
+    }
+
+    private Pod annotate(String key, String value) {
+        return client.resource(stored().edit().editMetadata().addToAnnotations(key, value).endMetadata().build())
+                .update();
+    }
+
+    private Pod stored() {
+        return client.pods().withName(name).require();
+    }
+
+    private Path epochFile() {
+        return directory.resolve("epochs/default_" + name);
+    }
+
+    private static PodUid uid(Pod pod) {
+        return new PodUid(pod.getMetadata().getUid());
+    }
+}
