@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@link StartClaims} against an API server. Each {@link PodState} stands for one life of the node's process. */
 class ClaimRulesTest {
     @AutoClose
-    private static final TestCluster cluster = TestCluster.start();
+    @SuppressWarnings("NullAway.Init")
+    private static TestCluster cluster;
 
     private final KubernetesClient client = cluster.client();
     private final ManualTime time = new ManualTime();
@@ -27,8 +28,10 @@ class ClaimRulesTest {
     private final PodReports reports = new PodReports(client, events);
     private final PodState work = new PodState();
 
+    /** Not in the field's initializer, because PIT runs a class many times in one JVM. */
     @BeforeAll
-    static void createServiceAccount() {
+    static void startCluster() {
+        cluster = TestCluster.start();
         cluster.client()
                 .resource(new ServiceAccountBuilder().withNewMetadata().withName("default").endMetadata().build())
                 .create();
