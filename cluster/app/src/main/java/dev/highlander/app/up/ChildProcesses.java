@@ -143,7 +143,8 @@ final class ChildProcesses implements AutoCloseable {
             member.process = process;
             member.starts++;
             member.startedAt = time.nanos();
-            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> forwardOutput(member, process));
+            // A read from a pipe would block one of the few carriers of virtual threads.
+            Thread.ofPlatform().daemon().name("hear-" + member.part.id()).start(() -> forwardOutput(member, process));
         }
     }
 

@@ -85,9 +85,9 @@ public final class Prober implements AutoCloseable {
         try (Execution execution = runtime.exec(attempt, command)) {
             execution.input().close();
             CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> head(execution.output()),
-                    task -> Thread.ofVirtual().name("node-exec-output").start(task));
+                    task -> Thread.ofPlatform().daemon().name("node-exec-output").start(task));
             CompletableFuture<String> error = CompletableFuture.supplyAsync(() -> head(execution.error()),
-                    task -> Thread.ofVirtual().name("node-exec-error").start(task));
+                    task -> Thread.ofPlatform().daemon().name("node-exec-error").start(task));
             OptionalInt code = execution.await(timeout);
             if (code.isEmpty()) {
                 return ProbeResult.bad("command " + command + " timed out after " + timeout.toSeconds() + "s");
