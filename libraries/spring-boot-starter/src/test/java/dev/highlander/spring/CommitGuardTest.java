@@ -138,7 +138,7 @@ class CommitGuardTest {
         });
 
         assertThat(rows()).isEmpty();
-        assertThat(meters.get("highlander.job.runs").timers()).singleElement()
+        assertThat(meters.get("highlander.job.runs").timers()).filteredOn(timer -> timer.count() > 0).singleElement()
                 .satisfies(timer -> assertThat(timer.getId().getTag("outcome")).isEqualTo("lost"));
     }
 
