@@ -29,7 +29,8 @@ class RemovedWorkerTest {
                     .containsPattern("worker +process +Stopping")
                     .containsPattern("job .* waits until .*default/worker"));
             assertThat(world.cli("describe", "worker").out()).contains("waits until its pods are gone");
-            assertThat(world.cli("run", "job").err()).contains("cannot run until", "default/worker");
+            assertThat(world.cli("run", "job").err()).contains("cannot run until", "highlander describe job");
+            assertThat(world.cli("describe", "job").out()).contains("default/worker");
 
             Files.delete(busy);
             await().untilAsserted(
