@@ -50,12 +50,12 @@ class ChartCommandsTest {
             .toList();
     /**
      * They make no request to a cluster, run with their caller's rights or an account of their own, or are the controller itself.
-     * Only {@code up} serves {@code servers} and its routes.
+     * Only {@code up} serves {@code reload}, and {@code servers} with its routes.
      */
     private static final Set<String> EXEMPT = Set.of("apiserver", "bench", "completion", "controller",
             "controller-manager", "demo", "drill", "envtest", "help",
-            "image", "import", "inject", "kubeconfig", "lock", "node", "notify", "raft", "scheduler", "servers",
-            "shards", "store", "uninject", "up", "validate", "version");
+            "image", "import", "inject", "kubeconfig", "lock", "node", "notify", "raft", "reload", "scheduler",
+            "servers", "shards", "store", "uninject", "up", "validate", "version");
 
     private record Row(String line, String action, String output) {}
 
