@@ -25,14 +25,11 @@ final class AdmitStep {
             if (time == null || !run.held() || run.deleting() || run.isOfBacklog() || run.isRetry()) {
                 continue;
             }
-            String tooLate = ScheduledTimes.pastDeadline(state, time);
-            if (tooLate != null) {
+            String missed = state.suspended() ? ScheduledTimes.SUSPENDED : ScheduledTimes.pastDeadline(state, time);
+            if (missed != null) {
                 return state.lastMissed().isBefore(time)
-                        ? ScheduledTimes.miss(state.history(), state.cursor(), List.of(time), tooLate)
-                        : new CronAction.Delete(run.job(), tooLate);
-            }
-            if (state.suspended()) {
-                return new CronAction.Delete(run.job(), "the workload was suspended while the run waited");
+                        ? ScheduledTimes.miss(state.history(), state.cursor(), List.of(time), missed)
+                        : new CronAction.Delete(run.job(), missed);
             }
         }
         return null;

@@ -121,9 +121,7 @@ final class OutdatedJobs {
             if (time == null) {
                 return createSuccessor(state, run);
             } else if (missed == null && !awaitsCatchUp) {
-                return state.suspended()
-                        ? new CronAction.Delete(run.job(), "the workload was suspended before the run could start")
-                        : createSuccessor(state, run);
+                return createSuccessor(state, run);
             } else if (missed != null && !moreWillFollow) {
                 return state.lastMissed().isBefore(time)
                         ? ScheduledTimes.miss(state.history(), state.cursor(), missedTimes(state, runs, latest), missed)
@@ -147,6 +145,9 @@ final class OutdatedJobs {
         String tooLate = ScheduledTimes.pastDeadline(state, time);
         if (tooLate != null || state.policy().catchesUpAll()) {
             return tooLate;
+        }
+        if (state.suspended()) {
+            return ScheduledTimes.SUSPENDED;
         }
         return time.equals(latest) ? null : ScheduledTimes.pastCatchUp(state, time);
     }

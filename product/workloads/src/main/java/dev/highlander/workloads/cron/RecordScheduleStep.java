@@ -1,5 +1,6 @@
 package dev.highlander.workloads.cron;
 
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.Schedule;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.report.Timestamps;
@@ -37,15 +38,23 @@ final class RecordScheduleStep {
             return null;
         }
         boolean punctual = state.now().isBefore(state.startOf(time).plus(ScheduledTimes.ON_TIME));
-        return save(state, ScheduledTimes.moved(schedule, time, punctual ? "" : schedule.missed()));
+        return new CronAction.Save(
+                state.history().with(ScheduledTimes.moved(schedule, time, punctual ? "" : schedule.missed())));
     }
 
+    /** Records an edit, a suspension or a resumption. A due time that it drops is reported as missed. */
     private static @Nullable CronAction followSchedule(CronState state) {
         if (state.followsSchedule()) {
             return null;
         }
         Instant cursor = state.history().schedule().cursor().isEmpty() ? firstCursor(state) : cursorAfterEdit(state);
-        return save(state, ScheduledTimes.moved(state.wantedSchedule(), cursor, ""));
+        RunHistory edited = state.history().with(ScheduledTimes.moved(state.wantedSchedule(), cursor, ""));
+        List<Instant> dropped = state.due().stream().filter(time -> !time.isAfter(cursor)).toList();
+        if (dropped.isEmpty()) {
+            return new CronAction.Save(edited);
+        }
+        String why = state.suspended() ? ScheduledTimes.SUSPENDED : "the schedule changed before the run could start";
+        return ScheduledTimes.miss(edited, cursor, dropped, why);
     }
 
     /** Continues where Kubernetes, or a record that was lost, left off. */
@@ -65,9 +74,5 @@ final class RecordScheduleStep {
             cursor = time.minusSeconds(1);
         }
         return cursor;
-    }
-
-    private static CronAction save(CronState state, Schedule schedule) {
-        return new CronAction.Save(state.history().with(schedule));
     }
 }

@@ -14,6 +14,8 @@ final class ScheduledTimes {
     static final Duration ON_TIME = Duration.ofSeconds(30);
     /** How late a time is still run although a later one has come. Longer than a change of leaders takes. */
     static final Duration CATCH_UP = Duration.ofMinutes(2);
+    /** Why a time that was due before a suspension is missed. */
+    static final String SUSPENDED = "the workload was suspended before the run could start";
 
     private ScheduledTimes() {}
 

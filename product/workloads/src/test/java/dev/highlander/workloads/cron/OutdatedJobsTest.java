@@ -30,6 +30,12 @@ class OutdatedJobsTest {
     }
 
     @Test
+    void aSuspensionReportsTheLatestStuckTimeToo() {
+        assertThat(correctedAfter15Minutes("suspend: true").misses).singleElement().asString()
+                .contains("12:15:00Z and earlier ones");
+    }
+
+    @Test
     void catchingUpOnStuckRunsGoesOnAsEarlierOnesEnd() {
         CronModel model = correctedAfter15Minutes("catchUpPolicy: All");
         model.admitted.forEach(job -> model.end(job, "Complete", ""));

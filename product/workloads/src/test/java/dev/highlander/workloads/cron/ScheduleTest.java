@@ -195,6 +195,32 @@ class ScheduleTest {
         model.succeed();
 
         assertThat(model.admittedTimes()).containsExactly("manual");
+        assertThat(model.misses).singleElement().asString().contains("12:01:00Z: the workload was suspended");
+    }
+
+    @Test
+    void aSuspensionReportsTheTimeThatWaitedForThePreviousRun() {
+        model.passMinutes(2);
+        model.edit(MINUTELY + ", suspend: true");
+        model.settle();
+        model.passMinutes(1);
+        model.succeed();
+        model.edit(MINUTELY);
+        model.settle();
+        assertThat(model.history.schedule().missed()).as("after the resumption").isEmpty();
+        model.passMinutes(1);
+
+        assertThat(model.admittedTimes()).containsExactly("12:01", "12:04");
+        assertThat(model.misses).singleElement().asString().contains("12:02:00Z: the workload was suspended");
+    }
+
+    @Test
+    void anEditReportsTheDueTimeThatTheNewScheduleLacks() {
+        model.edit(EVEN_MINUTES);
+        settleAt("12:01:10");
+
+        assertThat(model.admitted).isEmpty();
+        assertThat(model.misses).singleElement().asString().contains("12:01:00Z: the schedule changed");
     }
 
     @Test
