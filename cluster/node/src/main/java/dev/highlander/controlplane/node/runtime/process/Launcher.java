@@ -120,7 +120,9 @@ class Launcher {
         CompletableFuture<Report> report = new CompletableFuture<>();
         try {
             Process process = builder.start();
-            Thread.ofVirtual().name("node-start-" + directory.attempt()).start(() -> report.complete(read(process)));
+            // A read from a pipe would block one of the few carriers of virtual threads.
+            Thread.ofPlatform().daemon().name("node-start-" + directory.attempt())
+                    .start(() -> report.complete(read(process)));
             return report.get(START_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException | OutOfMemoryError e) {
             // Without a free PID for the thread that waits for a new process, Java throws that error after the fork.
