@@ -4,7 +4,8 @@ package dev.highlander.workloads;
 public final class OrderRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    OrderRefusedException(String message) {
+    /** Creates one whose message gives the reason and a remedy. */
+    public OrderRefusedException(String message) {
         super(message);
     }
 }

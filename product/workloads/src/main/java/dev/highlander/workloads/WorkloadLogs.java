@@ -4,10 +4,17 @@ import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
-import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
+import dev.highlander.workloads.internal.pipeline.logs.ArchivedOutput;
+import dev.highlander.workloads.internal.pipeline.logs.AttemptLogLookup;
+import dev.highlander.workloads.internal.pipeline.logs.HostLogs;
+import dev.highlander.workloads.internal.pipeline.logs.LatestLogLookup;
+import dev.highlander.workloads.internal.pipeline.logs.LogArchiveClient;
+import dev.highlander.workloads.internal.pipeline.logs.LogLookup;
+import dev.highlander.workloads.internal.pipeline.logs.LogReader;
+import dev.highlander.workloads.internal.pipeline.logs.RunLogs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -24,12 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the logs of workloads, from the first source that has them. */
 public final class WorkloadLogs {
-    /**
-     * In order of preference: the archive that servers keep of a host program's output, the pod's log on its node, and
-     * the last lines that the workload's history has saved.
-     */
-    private static final List<Source> SOURCES = List.of(LogLookup::openFromArchive, LogLookup::openFromPod,
-            LogLookup::openFromHistory);
     private static final int MAX_LISTED = 200;
 
     private final KubernetesClient client;
@@ -39,10 +40,6 @@ public final class WorkloadLogs {
     private final HolderHistory holders;
     private final Predicate<WorkloadKey> isHostProgram;
     private final InstantSource clock;
-
-    private interface Source {
-        Optional<Log> open(LogLookup lookup);
-    }
 
     WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records, RunStore runs,
             HolderHistory holders, Predicate<WorkloadKey> isHostProgram, InstantSource clock) {
@@ -115,7 +112,7 @@ public final class WorkloadLogs {
         }
         LogLookup lookup = new LatestLogLookup(key, findArchive(key, part), () -> podsOf.apply(key), records, holders,
                 new LogReader(client, part));
-        return openFirst(SOURCES, lookup);
+        return lookup.open();
     }
 
     /**
@@ -210,25 +207,6 @@ public final class WorkloadLogs {
     private Log openAttempt(WorkloadKey key, Attempt attempt, Part part) {
         LogLookup lookup = new AttemptLogLookup(attempt, findArchive(key, part), () -> podsOf.apply(key),
                 new RunLogs(runs, key), () -> isHostProgram.test(key), new LogReader(client, part));
-        return openFirst(SOURCES, lookup);
-    }
-
-    /** Tries the sources after the archive, for when that cannot be read. */
-    static Log openWithoutArchive(LogLookup lookup) {
-        return openFirst(SOURCES.subList(1, SOURCES.size()), lookup);
-    }
-
-    private static Log openFirst(List<Source> sources, LogLookup lookup) {
-        for (Source source : sources) {
-            Optional<Log> log = source.open(lookup);
-            if (log.isPresent()) {
-                return log.get();
-            }
-        }
-        throw new OrderRefusedException(lookup.explainMissingLog());
-    }
-
-    static String describe(RunHistory.Exit exit) {
-        return "pod " + exit.pod() + " exited with code " + exit.exitCode() + " at " + exit.time();
+        return lookup.open();
     }
 }

@@ -5,6 +5,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.PodEvents;
+import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;

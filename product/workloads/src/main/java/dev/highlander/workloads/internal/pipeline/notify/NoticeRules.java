@@ -7,7 +7,7 @@ import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.guard.failover.lease.FailoverCause;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;
 import dev.highlander.workloads.report.Timestamps;
 import java.time.Duration;

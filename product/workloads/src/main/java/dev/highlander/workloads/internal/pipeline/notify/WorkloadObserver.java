@@ -18,7 +18,7 @@ import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkloads;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.internal.pipeline.notify.Observation.Health;

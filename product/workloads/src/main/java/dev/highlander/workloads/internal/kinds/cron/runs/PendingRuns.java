@@ -2,7 +2,7 @@ package dev.highlander.workloads.internal.kinds.cron.runs;
 
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.cron.Run;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;

@@ -16,7 +16,7 @@ import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
-import dev.highlander.workloads.internal.pipeline.apply.LogTail;
+import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.internal.pipeline.apply.StaleEpochException;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;

@@ -1,4 +1,4 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -29,13 +29,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Lists and reads what the servers have archived of one host program's output, through the API server of {@code up}. Every method waits for it. */
-record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
+public record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
     /** Below the console's idle timeout. */
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** One attempt's log, with the numbers of the segments that it still has. */
-    record Entry(String server, String folder, int firstSegment, int lastSegment) {
-        ArchivedLog log() {
+    public record Entry(String server, String folder, int firstSegment, int lastSegment) {
+        public ArchivedLog log() {
             return ArchivedLog.parse(folder).orElseThrow();
         }
     }
@@ -47,10 +47,10 @@ record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
      * @param problems one for each server whose logs are missing
      * @param deletedUntil the time of the newest output that a server has deleted; the epoch if there is none
      */
-    record Listing(List<Entry> entries, List<String> problems, Instant deletedUntil) {}
+    public record Listing(List<Entry> entries, List<String> problems, Instant deletedUntil) {}
 
     /** Asks one server, or all if its name is empty. The node's {@code LogArchiveReader} describes the parameters. */
-    Listing list(String onlyServer, Map<String, String> filter) {
+    public Listing list(String onlyServer, Map<String, String> filter) {
         List<String> servers;
         try {
             servers = lines(send("", Map.of()));
@@ -96,13 +96,13 @@ record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
     }
 
     /** Reading the result throws if the server has not sent all of it. */
-    InputStream read(String server, String folder, Map<String, String> options) throws IOException {
+    public InputStream read(String server, String folder, Map<String, String> options) throws IOException {
         Map<String, String> query = new TreeMap<>(options);
         query.put("folder", folder);
         return new CompleteLog(body(send(server, query)));
     }
 
-    static String unreachable(String server, String cause) {
+    public static String unreachable(String server, String cause) {
         return "the logs on server " + server + " cannot be read: " + cause;
     }
 

@@ -1,4 +1,4 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.WorkloadKey;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Looks for the current or the previous log of a workload, when no attempt of a run is asked for. Not thread-safe. */
-final class LatestLogLookup implements LogLookup {
+public final class LatestLogLookup implements LogLookup {
     private final WorkloadKey key;
     /** Null if the log is not archived. */
     private final @Nullable HostLogs archive;
@@ -45,7 +45,7 @@ final class LatestLogLookup implements LogLookup {
      */
     private record Selection(@Nullable Pod pod, boolean isHolder, List<Pod> candidates, RunHistory.Exit lastExit) {}
 
-    LatestLogLookup(WorkloadKey key, @Nullable HostLogs archive, Supplier<List<Pod>> pods, RecordStore records,
+    public LatestLogLookup(WorkloadKey key, @Nullable HostLogs archive, Supplier<List<Pod>> pods, RecordStore records,
             HolderHistory holders, LogReader reader) {
         this.key = key;
         this.archive = archive;
@@ -77,7 +77,7 @@ final class LatestLogLookup implements LogLookup {
             }
         }
         return archive.ofEarlierStart(running, records.history(key).lastExit(),
-                () -> WorkloadLogs.openWithoutArchive(this));
+                this::openWithoutArchive);
     }
 
     @Override
@@ -106,7 +106,7 @@ final class LatestLogLookup implements LogLookup {
             return Optional.empty();
         }
         RunHistory.Exit exit = selected.lastExit;
-        String exitLine = exit.time() + " highlander: " + WorkloadLogs.describe(exit);
+        String exitLine = exit.time() + " highlander: " + LogReader.describe(exit);
         InputStream text = reader.readSaved(exit.log(), List.of(exitLine));
         return Optional.of(new Log(exit.pod(), selected.candidates.size(), text));
     }

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.pipeline.apply;
+package dev.highlander.workloads.internal.pipeline.logs.tail;
 
 /** Keeps the head and the tail of a log whose lines begin with timestamps, and marks the cut between them. Not thread-safe. */
 public final class LogExcerpt {

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.pipeline.apply;
+package dev.highlander.workloads.internal.pipeline.logs.tail;
 
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;

@@ -1,5 +1,7 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.WorkloadLogs;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Loggable;
@@ -12,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Reads the requested part of a container's log, or of the lines that the history has saved. */
-record LogReader(KubernetesClient client, WorkloadLogs.Part part) {
+public record LogReader(KubernetesClient client, WorkloadLogs.Part part) {
     InputStream readContainer(Pod pod, String defaultContainer, boolean previous) {
         var container = client.pods().resource(pod).inContainer(part.container().orElse(defaultContainer));
         var formatted = part.timestamps() ? container.usingTimestamps() : container;
@@ -45,5 +47,10 @@ record LogReader(KubernetesClient client, WorkloadLogs.Part part) {
             text.append(line.substring(start)).append('\n');
         }
         return new ByteArrayInputStream(text.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The text of the line that follows the saved lines of a program that has exited. */
+    static String describe(RunHistory.Exit exit) {
+        return "pod " + exit.pod() + " exited with code " + exit.exitCode() + " at " + exit.time();
     }
 }

@@ -1,20 +1,21 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.workloads.OrderRefusedException;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** Finds the attempt of a cron job whose log is asked for, and the output that was kept of it. Every method waits for the API server. */
-record RunLogs(RunStore store, WorkloadKey key) {
+public record RunLogs(RunStore store, WorkloadKey key) {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int MAX_POLLS = 25;
 
     /** The last attempt, of any pod or of the named one; with {@code failed}, the last that has ended without success. */
-    Optional<Attempt> last(Optional<String> pod, boolean failed) {
+    public Optional<Attempt> last(Optional<String> pod, boolean failed) {
         return store.list(key).stream().flatMap(run -> run.attempts().stream())
                 .filter(attempt -> pod.map(attempt.pod()::equals).orElse(true)
                         && (!failed || attempt.result().isFailure()))
@@ -22,7 +23,7 @@ record RunLogs(RunStore store, WorkloadKey key) {
     }
 
     /** The attempt of a run with this number, from 1, or else its last. An empty name means the last run. */
-    Attempt find(String name, Optional<Integer> number) {
+    public Attempt find(String name, Optional<Integer> number) {
         RecordedRun run = store.list(key).reversed().stream().filter(each -> name.isEmpty() || each.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new OrderRefusedException(

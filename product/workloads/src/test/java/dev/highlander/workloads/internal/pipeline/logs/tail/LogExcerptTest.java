@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.pipeline.apply;
+package dev.highlander.workloads.internal.pipeline.logs.tail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,12 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.LogArchiveClient.Entry;
-import dev.highlander.workloads.LogArchiveClient.Listing;
+import dev.highlander.workloads.OrderRefusedException;
+import dev.highlander.workloads.WorkloadLogs;
 import dev.highlander.workloads.WorkloadLogs.Log;
+import dev.highlander.workloads.internal.pipeline.logs.LogArchiveClient.Entry;
+import dev.highlander.workloads.internal.pipeline.logs.LogArchiveClient.Listing;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -24,9 +26,9 @@ import java.util.stream.Stream;
  * Chooses among the archived logs of one host program. A result is empty where the archive has nothing, but the pod or the history may: the program may
  * have printed nothing, its log may have been deleted, or version 0.7.0 may have started it. Where the archive cannot be read, {@code excerpt} stands in.
  */
-record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
+public record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
     /** The output of all attempts within the part's times. */
-    Optional<Log> ofAllAttempts() {
+    public Optional<Log> ofAllAttempts() {
         Map<String, String> filter = times();
         part.pod().ifPresent(pod -> filter.put("pod", pod));
         Listing found = archive.list("", filter);
@@ -52,7 +54,7 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
     }
 
     /** The log of a run that has left the history, whose attempts are known only if they have printed something. */
-    Log ofOldRun(String run, Optional<Integer> number, OrderRefusedException unknown) {
+    public Log ofOldRun(String run, Optional<Integer> number, OrderRefusedException unknown) {
         Listing found = archive.list("", Map.of("run", run));
         int index = number.orElse(found.entries().size()) - 1;
         if (index < 0 || index >= found.entries().size()) {
@@ -77,7 +79,7 @@ record HostLogs(LogArchiveClient archive, WorkloadLogs.Part part, Instant now) {
         if (!exited) {
             return Optional.of(log);
         }
-        InputStream exitNote = ArchivedOutput.note(Timestamps.orEpoch(saved.time()), WorkloadLogs.describe(saved),
+        InputStream exitNote = ArchivedOutput.note(Timestamps.orEpoch(saved.time()), LogReader.describe(saved),
                 part.timestamps());
         return Optional.of(new Log(log.pod(), 1, new SequenceInputStream(log.text(), exitNote)));
     }

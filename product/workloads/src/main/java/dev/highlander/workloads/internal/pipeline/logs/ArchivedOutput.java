@@ -1,9 +1,10 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.workloads.OrderRefusedException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The archived logs of some attempts, one after the other. It holds one open at a time, and marks where one cannot be read. For one thread. */
-final class ArchivedOutput extends InputStream {
+public final class ArchivedOutput extends InputStream {
     private static final int BLOCK = 32 * 1024;
 
     private final LogArchiveClient archive;
@@ -31,7 +32,7 @@ final class ArchivedOutput extends InputStream {
     private long linesToSkip;
 
     /** {@code options} select the lines of each log. With {@code headings}, a line before each says whose it is. */
-    ArchivedOutput(LogArchiveClient archive, List<LogArchiveClient.Entry> entries, Map<String, String> options,
+    public ArchivedOutput(LogArchiveClient archive, List<LogArchiveClient.Entry> entries, Map<String, String> options,
             boolean headings) {
         this.archive = archive;
         this.options = options;

@@ -1,6 +1,8 @@
-package dev.highlander.workloads;
+package dev.highlander.workloads.internal.pipeline.logs;
 
 import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.OrderRefusedException;
+import dev.highlander.workloads.WorkloadLogs;
 import dev.highlander.workloads.WorkloadLogs.Log;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param archive null if the log is not archived
  */
-record AttemptLogLookup(Attempt attempt, @Nullable HostLogs archive, Supplier<List<Pod>> pods, RunLogs history,
+public record AttemptLogLookup(Attempt attempt, @Nullable HostLogs archive, Supplier<List<Pod>> pods, RunLogs history,
         BooleanSupplier isHostProgram, LogReader reader) implements LogLookup {
     private static final Logger log = LoggerFactory.getLogger(WorkloadLogs.class);
 
