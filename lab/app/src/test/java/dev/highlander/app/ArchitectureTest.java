@@ -175,6 +175,14 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    @Test
+    void theFeaturesOfUpHaveNoCyclesAndDoNotKnowItsCommands() {
+        String internal = ROOT + "app.internal";
+        slices().matching(internal + ".(**)").should().beFreeOfCycles().check(classes);
+        noClasses().that().resideInAPackage(internal + "..").should().dependOnClassesThat()
+                .resideInAPackage(ROOT + "app.up").check(classes);
+    }
+
     /** The exceptions have types that released signatures name, so they cannot move. */
     @Test
     void theControllerHasThreeWings() {

@@ -1,5 +1,6 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.internal.keys.Renewals;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;

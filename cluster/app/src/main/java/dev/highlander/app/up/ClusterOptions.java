@@ -1,5 +1,6 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.internal.store.Storage;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.controlplane.node.fleet.Simulation;

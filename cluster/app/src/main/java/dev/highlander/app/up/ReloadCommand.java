@@ -5,6 +5,7 @@ import dev.highlander.app.internal.deploy.ReloadSocket;
 import dev.highlander.app.internal.deploy.ReloadSocket.Request;
 import dev.highlander.app.internal.deploy.ReloadSocket.Response;
 import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.internal.servers.FormerNodes;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;

@@ -2,7 +2,11 @@ package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.keys.KeyFolder;
 import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.internal.store.SharedStoreOptions;
+import dev.highlander.app.internal.store.StoreMaintenance;
+import dev.highlander.app.internal.store.StoreSite;
 import dev.highlander.controlplane.store.StoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -27,9 +27,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** {@code highlander up} in a child JVM, on free ports. */
-final class ChildUp implements AutoCloseable {
+public final class ChildUp implements AutoCloseable {
     /** Generous, for busy machines. */
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Pattern CONSOLE = Pattern.compile("console +(http://127\\.0\\.0\\.1:\\d+/)");
     private static final Pattern KUBECONFIG = Pattern.compile("kubeconfig +(\\S+)");
@@ -50,13 +50,13 @@ final class ChildUp implements AutoCloseable {
      * @param options JVM options
      * @param arguments the arguments of {@code up}, except ports
      */
-    static ChildUp start(Path log, Map<String, String> environment, List<String> options, String... arguments)
+    public static ChildUp start(Path log, Map<String, String> environment, List<String> options, String... arguments)
             throws IOException {
         return start(List.of(), log, environment, options, arguments);
     }
 
     /** The same behind a command that replaces itself with Java, such as {@code unshare}. */
-    static ChildUp start(List<String> wrapper, Path log, Map<String, String> environment, List<String> options,
+    public static ChildUp start(List<String> wrapper, Path log, Map<String, String> environment, List<String> options,
             String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:+UseSerialGC",
@@ -85,7 +85,7 @@ final class ChildUp implements AutoCloseable {
     }
 
     /** Its output so far. */
-    String said() {
+    public String said() {
         try {
             return Files.readString(log, StandardCharsets.UTF_8);
         } catch (IOException e) {
@@ -94,7 +94,7 @@ final class ChildUp implements AutoCloseable {
     }
 
     /** Waits for the banner. */
-    ChildUp awaitAnnounced() {
+    public ChildUp awaitAnnounced() {
         await().atMost(TIMEOUT).until(() -> said().contains("Ctrl-C stops everything") || !process.isAlive());
         assertThat(process.isAlive()).as("%s", said()).isTrue();
         return this;
@@ -159,7 +159,7 @@ final class ChildUp implements AutoCloseable {
     }
 
     /** Returns the exit code. */
-    int awaitExit() throws InterruptedException {
+    public int awaitExit() throws InterruptedException {
         assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as("%s", said()).isTrue();
         return process.exitValue();
     }

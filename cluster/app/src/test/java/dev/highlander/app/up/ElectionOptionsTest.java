@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.Configuration;
+import dev.highlander.app.internal.keys.Renewals;
+import dev.highlander.app.internal.processes.ControllerGroup;
+import dev.highlander.app.internal.processes.ControllerParts;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.testkit.ManualTime;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Main;
+import dev.highlander.app.internal.processes.ControllerGroup;
+import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.resources.config.LoadedConfig;

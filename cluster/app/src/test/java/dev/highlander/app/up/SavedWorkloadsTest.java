@@ -9,6 +9,8 @@ import dev.highlander.app.internal.deploy.WorkloadSet;
 import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.PrivateFiles;
+import dev.highlander.app.internal.servers.ClockOffsets;
+import dev.highlander.app.internal.servers.ServerMaintenance;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.http.Handler;

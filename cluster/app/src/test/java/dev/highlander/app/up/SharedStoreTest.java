@@ -6,6 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.keys.KeyFolder;
+import dev.highlander.app.internal.processes.ControllerGroup;
+import dev.highlander.app.internal.store.DataDirectory;
+import dev.highlander.app.internal.store.SharedStoreOptions;
+import dev.highlander.app.internal.store.Storage;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.testsupport.server.PostgresServer;

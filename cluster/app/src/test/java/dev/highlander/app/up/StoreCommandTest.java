@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Main;
+import dev.highlander.app.internal.keys.ClusterKeys;
+import dev.highlander.app.internal.keys.KeyFolder;
+import dev.highlander.app.internal.store.DataDirectory;
+import dev.highlander.app.internal.store.SharedStoreOptions;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.store.Change;

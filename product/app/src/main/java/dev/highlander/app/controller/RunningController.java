@@ -10,6 +10,7 @@ import dev.highlander.app.internal.deploy.ReloadSocket;
 import dev.highlander.app.internal.deploy.StartHold;
 import dev.highlander.app.internal.deploy.WorkloadSupply;
 import dev.highlander.app.internal.notify.Notifications;
+import dev.highlander.app.internal.server.LocalServer;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Hangup;
 import dev.highlander.app.lifecycle.Periodic;
@@ -132,6 +133,15 @@ public final class RunningController implements AutoCloseable {
             closing.close();
             throw e;
         }
+    }
+
+    /** The same, and lets the pods of {@code hold} start as the workloads are applied to them. Its type is no API either. */
+    public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
+            Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings, WorkloadSupply supply,
+            StartHold hold) {
+        RunningController controller = start(place, config, time, clock, events, leadership, warnings, supply);
+        controller.release(hold, time);
+        return controller;
     }
 
     private static RunningController start(Closing closing, Place place, HighlanderConfig config, TimeSource time,
@@ -279,8 +289,8 @@ public final class RunningController implements AutoCloseable {
         }
     }
 
-    /** Lets the node's pods start as the workloads in force are applied to them. That parameter's type is no API. */
-    public void release(StartHold hold, TimeSource time) {
+    /** Lets the node's pods start as the workloads in force are applied to them. */
+    private void release(StartHold hold, TimeSource time) {
         closing.add("start-hold", Periodic.until("start-hold", StartHold.PERIOD, time, () -> {
             if (supply.isKnown() && anotherLeadsDifferently()) {
                 hold.lift();
@@ -297,28 +307,75 @@ public final class RunningController implements AutoCloseable {
         return !shared && controller.leader().filter(leader -> !leader.equals(id)).isPresent();
     }
 
-    /** Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API. */
+    /**
+     * Ties the controller to the server of its {@code up}: it shows and notifies that server's problems, and is a witness
+     * if the server has peers. Call it once. That parameter's type is no API.
+     */
+    public void runOn(LocalServer server, TimeSource time) {
+        server.control().ifPresent(control -> runOnServer(server.name(), control));
+        reportMachine(server.problems());
+        if (server.sharedStore().isEmpty()) {
+            return;
+        }
+        LocalServer.SharedStore shared = server.sharedStore().get();
+        if (server.control().isPresent()) {
+            reportSharedStore(shared.outage(), shared.clockSkew());
+        }
+        reportShortages(shared.shortages());
+        if (shared.peers().isPresent()) {
+            reportPeers(shared.peers().get().problem());
+            serveAsWitness(id, server.name(), shared.peers().get().witnessAddress(), time);
+        }
+    }
+
+    /**
+     * Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void reportMachine(Supplier<Map<ServerProblem, String>> machine) {
         problems.include(machine);
     }
-    /** Like {@link #reportMachine}, for one of several servers: it sends these itself, also as a standby. */
+
+    /**
+     * Like {@link #reportMachine}, for one of several servers: it sends these itself, also as a standby.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void reportShortages(Supplier<Map<ServerProblem, String>> shortages) {
         notifications.watchShortages(shortages);
     }
 
-    /** Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block. */
+    /**
+     * Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void reportPeers(Supplier<Optional<String>> problem) {
         view.peerProblem(problem);
         problems.include(ServerProblem.SERVER_UNREACHABLE, problem);
     }
 
-    /** Names this server in notifications, and lets the console manage the servers. */
+    /**
+     * Names this server in notifications, and lets the console manage the servers.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void runOnServer(String name, ServerControl servers) {
         notifications.nameServer(name);
         view.servers(servers);
     }
 
-    /** Notifies of an outage of the servers' database, and of differences between their clocks or config files. The suppliers must not block. */
+    /**
+     * Notifies of an outage of the servers' database, and of differences between their clocks or config files. The suppliers must not block.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void reportSharedStore(Supplier<Optional<String>> outage, Supplier<Optional<String>> clocks) {
         notifications.watchDatabase(outage);
         view.clockProblem(clocks);
@@ -336,12 +393,17 @@ public final class RunningController implements AutoCloseable {
         return view.tenantPause().isPresent() || view.workloadPauses().containsKey(WorkloadDetails.name(key));
     }
 
-    /** Makes it a witness for guarded workloads, on one of several servers that share a store. */
+    /**
+     * Makes it a witness for guarded workloads, on one of several servers that share a store.
+     *
+     * @deprecated Use {@link #runOn}.
+     */
+    @Deprecated(since = "0.10.0")
     public void serveAsWitness(String id, String node, InetSocketAddress address, TimeSource time) {
         openWitnessPort(id, () -> new WitnessPort.Location(Optional.empty(), node, "", address), time);
     }
 
-    /** The same for a controller outside the API server's process, which finds its node and address itself. */
+    /** Makes it a witness outside the API server's process, where it finds its node and address itself. */
     void serveAsWitness(String id, TimeSource time) {
         openWitnessPort(id, () -> WitnessPort.locate(id, client), time);
     }

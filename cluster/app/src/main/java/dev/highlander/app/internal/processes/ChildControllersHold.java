@@ -1,0 +1,45 @@
+package dev.highlander.app.internal.processes;
+
+import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.internal.deploy.StartHold;
+import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.WorkloadListener;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/** Releases a {@link StartHold} where the controllers are child processes. For that time, {@code up} runs a standby that never leads. */
+public final class ChildControllersHold implements AutoCloseable {
+    /** The children may have reloaded their files since, which this standby does not follow. */
+    private static final Duration LONGEST = Duration.ofMinutes(2);
+
+    private final WorkloadController standby;
+    private final Periodic updates;
+
+    public ChildControllersHold(StartHold hold, HighlanderConfig config, KubernetesClient client, TimeSource time,
+            InstantSource clock) {
+        WorkloadController observer = WorkloadController.start(client,
+                SingletonController.settings(config, true, client),
+                config.workloads(), clock, time, new WorkloadListener() {});
+        observer.pruneFileWorkloads(config.removesUnlisted());
+        standby = observer;
+        updates = Periodic.until("start-hold", StartHold.PERIOD, time, () -> {
+            hold.update(observer);
+            if (!hold.isOver() && hold.age().compareTo(LONGEST) < 0) {
+                return false;
+            }
+            hold.lift();
+            observer.close();
+            return true;
+        });
+    }
+
+    @Override
+    public void close() {
+        updates.close();
+        standby.close();
+    }
+}

@@ -1,0 +1,67 @@
+package dev.highlander.app.internal.store;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.journal.JournalStore;
+import dev.highlander.controlplane.store.memory.MemoryStore;
+import dev.highlander.controlplane.store.postgres.ChangesLostException;
+import dev.highlander.controlplane.store.postgres.PostgresStore;
+import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Where a cluster keeps its objects. */
+public sealed interface Storage {
+    /** In memory, lost on exit. */
+    record Memory() implements Storage {}
+
+    /** In the data directory, which only this process uses. */
+    record Journal() implements Storage {}
+
+    /** In a database, where other processes may serve the same cluster. */
+    record Shared(PostgresStoreConfig database) implements Storage {}
+
+    /** Whether other processes may act in the same cluster. */
+    default boolean isShared() {
+        return this instanceof Shared;
+    }
+
+    /**
+     * Opens the store.
+     *
+     * @throws dev.highlander.controlplane.store.StoreException if it cannot be used; the message says what to do
+     */
+    default Store open(DataDirectory directory, StoreOptions limits, LossRecovery recovery) {
+        return switch (this) {
+            case Memory _ -> MemoryStore.open(limits);
+            case Journal _ -> JournalStore.open(directory.resolve("store"), limits);
+            case Shared(PostgresStoreConfig database) ->
+                open(database, directory.resolve("store-seen"), limits, recovery);
+        };
+    }
+
+    private static Store open(PostgresStoreConfig database, Path memory, StoreOptions limits, LossRecovery recovery) {
+        try {
+            return PostgresStore.open(database, memory, limits, recovery);
+        } catch (ChangesLostException e) {
+            throw new UserError(e.getMessage() + ". Bring the newer data back; or start once with "
+                    + SharedStoreOptions.ACCEPT_LOSS + ", which accepts the loss and makes all clients relist");
+        }
+    }
+
+    /**
+     * The directory for provisioned volumes. In-memory storage has a separate one, which is emptied first because the
+     * previous run's claims are gone.
+     */
+    default Path volumes(DataDirectory directory) throws IOException {
+        if (!(this instanceof Memory)) {
+            return directory.resolve("volumes");
+        }
+        Path forgotten = directory.resolve("ephemeral-volumes");
+        FileTree.delete(forgotten);
+        return forgotten;
+    }
+}
