@@ -17,7 +17,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
 /**
- * Rewrites the launcher's copies of libraries so that the AOT cache (JEP 483) can include them. The cache skips signed
+ * Rewrites copies of libraries so that the AOT cache (JEP 483) can include them. The cache skips signed
  * jars and Java 5 classes, which have no stack maps, so those would be loaded and verified at every start. The code's
  * behaviour does not change.
  */

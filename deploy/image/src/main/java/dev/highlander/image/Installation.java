@@ -32,6 +32,7 @@ final class Installation {
         Installation installation = new Installation(home);
         installation.copyAll(checkout.home().resolve("deploy/archive"), "");
         installation.copyAll(jars, "lib");
+        installation.makePicocliCacheable(jars, sbom);
         copy(java.platform().gate(), home.resolve("lib/highlander-gate"));
         installation.copyAll(java.home(), "runtime");
         PublicCas.keepOnly(home.resolve("runtime/lib/security/cacerts"), PublicCas.MOZILLA, PublicCas.TRUST_SOURCES);
@@ -87,22 +88,38 @@ final class Installation {
         return builder;
     }
 
-    /** On this machine's JDK, because the installation's may be for another platform. */
+    /** Every command loads picocli, whose class files are too old for the start-up cache. */
+    private void makePicocliCacheable(Path jars, Sbom sbom) throws IOException, InterruptedException {
+        for (Path jar : Folders.files(home.resolve("lib"))) {
+            if (jar.getFileName().toString().startsWith("picocli-")) {
+                runTool(jars, ProcessBuilder.Redirect.INHERIT, "dev.highlander.app.CacheableLibraries", jar.toString());
+                sbom.recordChange(jar, "Its class files have stack maps and the version of Java 7.");
+            }
+        }
+    }
+
     private void addCompletions(Path jars) throws IOException, InterruptedException {
         Path file = Files.createDirectories(home.resolve("completions")).resolve("highlander.bash");
+        runTool(jars, ProcessBuilder.Redirect.to(file.toFile()), StartupCache.MAIN, "completion");
+    }
+
+    /** On this machine's JDK, because the installation's may be for another platform. */
+    private static void runTool(Path jars, ProcessBuilder.Redirect output, String mainClass, String argument)
+            throws IOException, InterruptedException {
         int code = StartupCache.isolated(List.of(HostPlatform.tool("java"), "-XX:TieredStopAtLevel=1", "-cp",
-                StartupCache.classPath(jars, jars), StartupCache.MAIN, "completion")).redirectOutput(file.toFile())
+                StartupCache.classPath(jars, jars), mainClass, argument)).redirectOutput(output)
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor();
         if (code != 0) {
-            throw new IOException("highlander completion failed with exit code " + code);
+            throw new IOException(mainClass + " " + argument + " failed with exit code " + code);
         }
     }
 
     private void addLicences(Path jars, Sbom sbom) throws IOException {
         Path folder = Files.createDirectories(home.resolve("licenses"));
         Files.writeString(folder.resolve("THIRD-PARTY.txt"), """
-                Third-party software in this installation, all unmodified. The folders beside this file have the licence
-                and notice files that the jars contain; those of the Java runtime are in ../runtime/legal.
+                Third-party software in this installation. The class files of picocli were converted to a newer format,
+                and everything else is unmodified. The folders beside this file have the licence and notice files that
+                the jars contain; those of the Java runtime are in ../runtime/legal.
 
                 """ + String.join("\n", sbom.thirdParties()) + "\n");
         for (Path jar : Folders.files(jars)) {

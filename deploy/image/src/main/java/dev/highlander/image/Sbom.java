@@ -43,10 +43,9 @@ final class Sbom {
             }
             String sha256 = Checksums.sha256(jar);
             if (isOwn(component)) {
-                ((ObjectNode) component).putArray("hashes").addObject().put("alg", "SHA-256").put("content", sha256);
+                setHash((ObjectNode) component, sha256);
             } else if (!component.path("hashes").findValuesAsText("content").contains(sha256)) {
-                throw new IOException(jar + " differs from the jar in Maven's repository; third-party jars are "
-                        + "shipped unmodified. Run mvn clean and try again");
+                throw new IOException(jar + " differs from the jar in Maven's repository; run mvn clean and try again");
             }
         }
         if (!unlisted.isEmpty()) {
@@ -54,6 +53,21 @@ final class Sbom {
         }
         addRuntime(bom, jdk);
         return new Sbom(bom);
+    }
+
+    /** Lists a third-party jar as it is after a change, with the jar that Maven downloaded as its ancestor. */
+    void recordChange(Path jar, String change) throws IOException {
+        for (JsonNode component : bom.path("components")) {
+            if (component instanceof ObjectNode changed && fileName(changed).equals(jar.getFileName().toString())) {
+                ObjectNode original = changed.deepCopy().without("bom-ref");
+                changed.putObject("pedigree").put("notes", change).putArray("ancestors").add(original);
+                setHash(changed, Checksums.sha256(jar));
+            }
+        }
+    }
+
+    private static void setHash(ObjectNode component, String sha256) {
+        component.putArray("hashes").addObject().put("alg", "SHA-256").put("content", sha256);
     }
 
     private static void addRuntime(ObjectNode bom, Platform.Jdk jdk) {

@@ -3,6 +3,8 @@ package dev.highlander.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,19 @@ class SbomTest {
         Files.writeString(jars().resolve("theirs-2.jar"), "rewritten");
 
         assertThatThrownBy(() -> Sbom.of(bom, jars(), JDK)).hasMessageContaining("theirs-2.jar differs");
+    }
+
+    @Test
+    void aJarThatWeRewriteIsListedWithItsOriginal() throws IOException {
+        Sbom sbom = Sbom.of(mavenBom(), jars(), JDK);
+        Path jar = jars().resolve("theirs-2.jar");
+        String original = Checksums.sha256(jar);
+        sbom.recordChange(Files.writeString(jar, "rewritten"), "why");
+
+        JsonNode listed = new ObjectMapper().readTree(sbom.write(folder.resolve("out.json")).toFile())
+                .at("/components/0");
+        assertThat(listed.path("hashes").findValuesAsText("content")).containsExactly(Checksums.sha256(jar));
+        assertThat(listed.at("/pedigree/ancestors/0/hashes/0/content").asText()).isEqualTo(original);
     }
 
     @Test

@@ -106,10 +106,13 @@ final class Running implements AutoCloseable {
         output.release(() -> output.line(banner));
     }
 
-    /** Waits until the first container runs, then puts the cluster through each {@link TrainingLoad}. */
+    /** Waits until the first container runs, then puts the cluster through a few runs and each {@link TrainingLoad}. */
     void exercise() throws IOException, InterruptedException {
         if (!firstPods.await(FIRST_PODS.toSeconds(), TimeUnit.SECONDS)) {
             output.line("no container has started within " + FIRST_PODS.toSeconds() + " s");
+        }
+        try (KubernetesClient client = cluster.client("system:highlander")) {
+            new TrainingRuns(client, config.namespace(), time).run(output);
         }
         try (KubernetesClient nodes = cluster.client("system:simulated-nodes")) {
             for (TrainingLoad load : ServiceLoader.load(TrainingLoad.class)) {
