@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -67,6 +68,9 @@ final class HostStops {
         if (attempt.mode().isRun()) {
             continueDescent(attempt);
             return !hasReleasedProcesses(attempt) && trackRemaining(attempt, attempt.sessions());
+        }
+        if (attempt.attempt().container().equals(SharedAgent.AGENT)) {
+            return false; // The link to the agent process starts no others, so there is no need to search for them.
         }
         return !attempt.gated() && (attempt.stopping() || attempt.interrupted()) && stopRestOfProcess(attempt);
     }

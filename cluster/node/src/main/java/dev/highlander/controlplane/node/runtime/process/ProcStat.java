@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /**
  * The contents of {@code /proc/PID/stat}, see proc_pid_stat(5).
@@ -29,7 +30,7 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
     private static final int MAX_LISTINGS = 4;
 
     static Optional<ProcStat> of(long pid) {
-        // The end of each run reads this for every process, and Files.readString makes more system calls.
+        // A search reads this for every process, and Files.readString makes more system calls.
         try (InputStream file = new FileInputStream("/proc/" + pid + "/stat")) {
             byte[] line = new byte[MAX_LINE_BYTES];
             int length = file.read(line);
@@ -50,12 +51,24 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
         }
     }
 
-    /**
-     * All processes that this process can see. One that has exited since the listing may have left a child, as a
-     * program does that goes into the background, so the listing is then repeated.
-     */
+    /** All processes that this process can see. */
     static List<ProcStat> all() throws IOException {
         List<ProcStat> found = new ArrayList<>();
+        boolean _ = visitAll(pid -> {
+            Optional<ProcStat> process = of(pid);
+            process.ifPresent(found::add);
+            return process.isPresent() && process.get().alive();
+        });
+        return found;
+    }
+
+    /**
+     * Passes each PID once to a visitor, which returns whether the process was still there. One that has exited since the
+     * listing may have left a child, as a program does that goes into the background, so the listing is then repeated.
+     *
+     * @return false if processes kept exiting, so that one may have been missed
+     */
+    static boolean visitAll(LongPredicate visitor) throws IOException {
         Set<String> seen = new HashSet<>();
         boolean complete = false;
         for (int listing = 0; listing < MAX_LISTINGS && !complete; listing++) {
@@ -66,13 +79,11 @@ record ProcStat(long pid, char state, long parent, long session, long terminal, 
             complete = true;
             for (String name : names) {
                 if (Character.isDigit(name.charAt(0)) && seen.add(name)) {
-                    Optional<ProcStat> process = of(Long.parseLong(name));
-                    process.ifPresent(found::add);
-                    complete &= process.isPresent() && process.get().alive();
+                    complete &= visitor.test(Long.parseLong(name));
                 }
             }
         }
-        return found;
+        return complete;
     }
 
     static ProcStat parse(String line) {

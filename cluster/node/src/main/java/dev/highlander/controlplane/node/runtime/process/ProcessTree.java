@@ -56,6 +56,9 @@ final class ProcessTree {
 
     /** The live processes of sessions, with their live descendants. */
     static Set<ProcStat> inSessions(Collection<AttemptDirectory.Session> sessions) throws IOException {
+        if (Sessions.areEmpty(sessions.stream().map(AttemptDirectory.Session::id).collect(Collectors.toSet()))) {
+            return new HashSet<>();
+        }
         List<ProcStat> all = ProcStat.all();
         Map<Long, List<ProcStat>> children = all.stream().collect(Collectors.groupingBy(ProcStat::parent));
         Set<ProcStat> found = new HashSet<>();
