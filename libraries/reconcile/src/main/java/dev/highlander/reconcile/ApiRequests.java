@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends writes to the API server without deserializing the responses, which would be most of the cost at thousands of
+ * Sends requests to the API server without deserializing the responses, which would be most of the cost at thousands of
  * writes a second. Blocking and thread-safe; the client's timeouts and retries apply. A body is a model object, a map
  * or a JSON string.
  *
@@ -40,6 +40,7 @@ public final class ApiRequests {
 
     private static final String JSON = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
+    private static final String STRATEGIC_MERGE_PATCH = "application/strategic-merge-patch+json";
     private static final JsonFactory PARSERS = new JsonFactoryBuilder()
             .recyclerPool(JsonRecyclerPools.newBoundedPool(4)).build();
 
@@ -78,7 +79,17 @@ public final class ApiRequests {
 
     /** Replaces an object or subresource and returns its new resourceVersion. Throws on any error status. */
     public String replace(String path, Object object) {
-        return metadataField(body(send("PUT", path, JSON, object)), "resourceVersion");
+        return metadataField(put(path, object), "resourceVersion");
+    }
+
+    /** The same, but returns the response body. */
+    public byte[] put(String path, Object object) {
+        return body(send("PUT", path, JSON, object));
+    }
+
+    /** Sends a strategic merge patch and returns the response body. Throws on any error status. */
+    public byte[] patchStrategically(String path, Object change) {
+        return body(send("PATCH", path, STRATEGIC_MERGE_PATCH, change));
     }
 
     /** Sends a merge patch and returns the response body. Throws on any error status. */
@@ -97,10 +108,18 @@ public final class ApiRequests {
                 "gracePeriodSeconds", 0, "preconditions", Map.of("uid", uid))));
     }
 
+    /** Reads a path in the media type {@code accept}, and returns the response body. Throws on any error status. */
+    public byte[] get(String path, String accept) {
+        return body(send("GET", path, http.newHttpRequestBuilder().setHeader("Accept", accept)));
+    }
+
     private HttpResponse<byte[]> send(String method, String path, String type, Object body) {
-        HttpRequest request = http.newHttpRequestBuilder().uri(server + path)
-                .method(method, type, body instanceof String json ? json : serialization.asJson(body))
-                .timeout(timeoutMillis, TimeUnit.MILLISECONDS).build();
+        return send(method, path, http.newHttpRequestBuilder().method(method, type,
+                body instanceof String json ? json : serialization.asJson(body)));
+    }
+
+    private HttpResponse<byte[]> send(String method, String path, HttpRequest.Builder builder) {
+        HttpRequest request = builder.uri(server + path).timeout(timeoutMillis, TimeUnit.MILLISECONDS).build();
         try {
             return http.sendAsync(request, byte[].class).get();
         } catch (ExecutionException e) {

@@ -80,7 +80,8 @@ public final class WorkloadController implements AutoCloseable {
             TimeSource time,
             WorkloadListener listener) {
         this.listener = listener;
-        this.context = new ControllerContext(client, access, settings, clock, time, listener, this::changed);
+        this.context = new ControllerContext(client, access, settings, clock, time, listener, this::changed,
+                this::runsChanged);
         context.overrides.onTenantPause(() -> {
             recheck(_ -> true);
             listener.changed();
@@ -250,7 +251,7 @@ public final class WorkloadController implements AutoCloseable {
             throw new IllegalStateException(
                     "already leading; step down before leading with epoch " + authority.epoch());
         }
-        LeaderTerm next = new LeaderTerm(context, authority, this::changed);
+        LeaderTerm next = new LeaderTerm(context, authority, this::runsChanged);
         context.statuses.leading(true);
         term = Optional.of(next);
         next.start();
@@ -557,12 +558,17 @@ public final class WorkloadController implements AutoCloseable {
                 || context.timelines.get(key).isPresent();
     }
 
-    /** Informers call this before {@link #context} is set, but there is no term by then. */
     private void changed(WorkloadKey key) {
+        runsChanged(key);
+        term.ifPresent(leader -> leader.enqueueGuard(key));
+    }
+
+    /** Informers call this before {@link #context} is set, but there is no term by then. */
+    private void runsChanged(WorkloadKey key) {
         LeaderTerm leader = term.orElse(null);
         if (leader != null) {
             context.predecessors.note(key);
-            leader.enqueue(key);
+            leader.queue().enqueue(key);
             context.desired.referrers(key).forEach(leader.queue()::enqueue);
         }
         listener.changed();

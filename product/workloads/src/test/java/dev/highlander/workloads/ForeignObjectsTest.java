@@ -40,7 +40,7 @@ class ForeignObjectsTest {
 
         try (ControllerContext context = new ControllerContext(cluster.client, ControllerContext.Access.CLUSTER,
                 WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true), cluster.clock,
-                cluster.time, new WorkloadListener() {}, _ -> {})) {
+                cluster.time, new WorkloadListener() {}, _ -> {}, _ -> {})) {
             cluster.until("it has listed", context.informers::synced);
             assertKeeps(context, own);
 

@@ -3,23 +3,24 @@ package dev.highlander.app.up;
 import dev.highlander.app.controller.RecentEvents;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
+import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.resources.custom.Attempt;
-import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.WorkloadListener;
-import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Prints the events, warnings and exits of the user's workloads. Thread-safe. */
+/** Prints the events, warnings, starts and exits of the user's workloads. Thread-safe. */
 final class EventLines implements WorkloadListener {
     /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
     private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
@@ -28,6 +29,7 @@ final class EventLines implements WorkloadListener {
     /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
+    private static final String POD = "Pod ";
     private static final int REMEMBERED = 1000;
 
     private final Output output;
@@ -36,6 +38,7 @@ final class EventLines implements WorkloadListener {
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
     /** Guarded by this. */
     private final Set<String> withIgnoredLimits = new HashSet<>();
+    private volatile @Nullable Informer<Pod> pods;
 
     EventLines(Output output, InstantSource clock) {
         this.clock = clock;
@@ -47,20 +50,22 @@ final class EventLines implements WorkloadListener {
         return RecentEvents.ofCluster(client, clock, this::print);
     }
 
-    /** Prints successes and interruptions, which have no event, until it is closed. It reads pods, since no controller may run in this process. */
+    /** Prints the starts and exits that have no event, until it is closed. It reads pods, since no controller may run in this process. */
     AutoCloseable watchExits(KubernetesClient client) {
         Informers informers = new Informers();
-        informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+        // Pods have whole seconds.
+        Instant began = clock.instant().minusSeconds(1);
+        pods = informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .handler(new ResourceEventHandler<Pod>() {
                     @Override
                     public void onAdd(Pod pod) {
-                        // Its exits so far are from before this start.
+                        PodLines.since(began, pod, clock.instant()).forEach(output::event);
                     }
 
                     @Override
                     public void onUpdate(Pod before, Pod pod) {
                         printIgnoredLimits(pod);
-                        printExit(before, pod);
+                        PodLines.between(before, pod, clock.instant()).forEach(output::event);
                     }
 
                     @Override
@@ -72,8 +77,16 @@ final class EventLines implements WorkloadListener {
     }
 
     synchronized void print(EventView event) {
-        if (matters(event) && !repeats(event)) {
+        if (!matters(event) || repeats(event)) {
+            return;
+        }
+        Pod pod = pods == null || !event.subject().startsWith(POD)
+                ? null
+                : pods.get(event.subject().substring(POD.length()));
+        if (pod == null || !HostProgram.isIn(pod.getSpec())) {
             output.event(event);
+        } else {
+            PodLines.ofHostProgram(event, pod).ifPresent(output::event);
         }
     }
 
@@ -95,22 +108,6 @@ final class EventLines implements WorkloadListener {
         String workload = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getLabels().get(Marks.APP);
         if (!message.isEmpty() && withIgnoredLimits.add(workload)) {
             output.event(new EventView(clock.instant(), true, "LimitsIgnored", workload, message, 1));
-        }
-    }
-
-    private void printExit(Pod before, Pod pod) {
-        Attempt attempt = Attempts.lastEnded(pod).orElse(null);
-        if (attempt == null || attempt.id().equals(Attempts.lastEnded(before).map(Attempt::id).orElse(""))) {
-            return;
-        }
-        boolean succeeded = attempt.result() == RunResult.Succeeded;
-        // Only the Job distinguishes an interrupted run from one that was stopped or timed out.
-        boolean ofJob = pod.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> "Job".equals(owner.getKind()));
-        if (succeeded || (attempt.result() == RunResult.Interrupted && !ofJob)) {
-            output.event(new EventView(clock.instant(), false, attempt.result().name(),
-                    "Pod " + pod.getMetadata().getNamespace() + "/" + attempt.pod(),
-                    succeeded ? "main exited with code 0" : attempt.message(), 1));
         }
     }
 

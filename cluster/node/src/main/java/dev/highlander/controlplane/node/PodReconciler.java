@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -215,15 +216,17 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
         forwardHostPorts(uid, pod, plan, work);
         PodNotices.addTo(plan.status(), pod, runtime, work);
+        Duration again = Collections.min(List.of(plan.again().orElse(RESYNC_PERIOD), RESYNC_PERIOD));
+        Duration delay = RunProgress.delay(pod, plan.status(), work, clock.instant());
+        if (delay.isPositive()) {
+            return Outcome.again(Collections.min(List.of(again, delay)));
+        }
         Optional<Pod> reported = reports.report(pod, plan.status(), work);
         if (reported.isEmpty()) {
             return Outcome.again(AFTER_CONFLICT);
         }
-        if (plan.finished()) {
-            return reports.delete(reported.get());
-        }
-        Duration again = plan.again().orElse(RESYNC_PERIOD);
-        return Outcome.again(again.compareTo(RESYNC_PERIOD) < 0 ? again : RESYNC_PERIOD);
+        work.unreportedSince = null;
+        return plan.finished() ? reports.delete(reported.get()) : Outcome.again(again);
     }
 
     /** Ports are open before the pod is reported ready, and free before it is reported ended. */

@@ -1,14 +1,19 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.manifest.StaticPod;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Responses;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -26,10 +31,12 @@ final class PodReports {
     private static final int FINAL_TRIES = 5;
 
     private final KubernetesClient client;
+    private final ApiRequests requests;
     private final Events events;
 
     PodReports(KubernetesClient client, Events events) {
         this.client = client;
+        this.requests = new ApiRequests(client);
         this.events = events;
     }
 
@@ -53,12 +60,14 @@ final class PodReports {
             return Optional.of(pod);
         }
         try {
-            PodBuilder reported = new PodBuilder(pod).withStatus(status);
+            ObjectMeta metadata = pod.getMetadata();
             if (StaticPod.mirrored(pod).isPresent()) {
-                reported.editMetadata().withUid(null).endMetadata(); // the mirror pod has its own UID
+                metadata = new ObjectMetaBuilder(metadata).withUid(null).build(); // the mirror pod has its own UID
             }
-            Pod written = StaticPod.behind(client.pods().inNamespace(pod.getMetadata().getNamespace())
-                    .resource(reported.build()).updateStatus());
+            // The API server ignores the spec here, and that of a host program is most of the request.
+            PodSpec spec = HostProgram.isIn(pod.getSpec()) ? null : pod.getSpec();
+            byte[] response = requests.put(path(pod) + "/status", new Pod("v1", "Pod", metadata, spec, status));
+            Pod written = StaticPod.behind(Responses.read(response, Pod.class));
             work.written = written;
             logPhase(pod, status);
             return Optional.of(written);
@@ -96,11 +105,10 @@ final class PodReports {
 
     /** Completes a graceful deletion once all containers have stopped, with a UID precondition. */
     Outcome delete(Pod pod) {
-        String namespace = pod.getMetadata().getNamespace();
         String options = "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\",\"gracePeriodSeconds\":0,\"preconditions\":{\"uid\":\""
                 + pod.getMetadata().getUid() + "\"}}";
         try {
-            client.raw("/api/v1/namespaces/" + namespace + "/pods/" + pod.getMetadata().getName(), "DELETE", options);
+            client.raw(path(pod), "DELETE", options);
         } catch (KubernetesClientException e) {
             if (e.getCode() != CONFLICT && e.getCode() != NOT_FOUND) {
                 throw e;
@@ -115,11 +123,18 @@ final class PodReports {
                 && pod.getSpec().getInitContainers().contains(container)) {
             return; // the guard's routine steps would cost each run five writes
         }
+        if (reason.equals("Started") && HostProgram.isRun(pod.getSpec())) {
+            return;
+        }
         events.record(reference(pod, container), Events.Type.NORMAL, reason, message);
     }
 
     void warn(Pod pod, @Nullable Container container, String reason, String message) {
         events.record(reference(pod, container), Events.Type.WARNING, reason, message);
+    }
+
+    private static String path(Pod pod) {
+        return "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName();
     }
 
     private static ObjectReference reference(Pod pod, @Nullable Container container) {

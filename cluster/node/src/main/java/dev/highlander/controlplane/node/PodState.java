@@ -72,6 +72,9 @@ final class PodState {
     /** The response to our last status write, which may be newer than the informer's version. */
     @Nullable
     Pod written;
+    /** When a run's status first had a change that is not written yet. */
+    @Nullable
+    Instant unreportedSince;
     boolean toldLacks;
 
     /** Returns an attempt's probe and hook results. */

@@ -8,6 +8,7 @@ import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -63,8 +64,11 @@ final class PodUpdater implements AutoCloseable {
             // The informer reports a deleted pod.
             return e.getCode() == NOT_FOUND ? null : e;
         }
-        tell(pod, pod.schedulerName(), Events.Type.NORMAL, "Scheduled",
-                "Successfully assigned " + namespace + "/" + name + " to " + node);
+        // A host program's status and history name its server.
+        if (!pod.demands().nodeSelector().containsKey(HostProgram.NODE_LABEL)) {
+            tell(pod, pod.schedulerName(), Events.Type.NORMAL, "Scheduled",
+                    "Successfully assigned " + namespace + "/" + name + " to " + node);
+        }
         return null;
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,9 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
     /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
     public static final Duration STARTED_AFTER = Duration.ofSeconds(10);
+
+    /** How long a run's progress may go unwritten. Most runs end sooner, and then only their result is written. */
+    public static final Duration PROGRESS_DELAY = Duration.ofSeconds(1);
 
     /** The reason of an exit with 0 before {@link #STARTED_AFTER} that the node takes for the end of a worker's quota. */
     public static final String RECYCLED = "Recycled";
@@ -100,6 +104,16 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     /** Whether a pod's program has {@code failover} among several servers. */
     public static boolean failsOver(PodSpec pod) {
         return isIn(pod) && pod.getNodeSelector().containsKey(FAILOVER_NODE_LABEL);
+    }
+
+    /** Whether a pod is an attempt of a cron job's run. Its history has the routine steps, so they get no events. */
+    public static boolean isRun(@Nullable PodSpec pod) {
+        return pod != null && (hasMode(pod, Mode.EXCLUSIVE_RUN) || hasMode(pod, Mode.CONCURRENT_RUN));
+    }
+
+    /** The same for a Job. */
+    public static boolean isRun(Job job) {
+        return isRun(job.getSpec().getTemplate().getSpec());
     }
 
     /** Whether a pod's program has this mode. */

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -43,16 +44,21 @@ final class CleanUpStep {
 
     private static @Nullable CronAction publishStatus(CronState state) {
         List<ObjectReference> active = new ArrayList<>();
-        for (Run run : state.unfinished()) {
-            if (active.size() < MAX_LISTED && !run.deleting() && !run.waitsInBacklog()) {
+        Set<String> justStarted = new HashSet<>();
+        for (Run run : state.active()) {
+            if (active.size() < MAX_LISTED) {
                 active.add(Events.reference(run.job()));
+            }
+            if (state.unlistedUntil(run).isPresent()) {
+                justStarted.add(run.uid());
             }
         }
         CronJobStatus old = state.status();
         String scheduled = later(state, old.getLastScheduleTime(), ScheduledTimes.lastWithJob(state));
         String succeeded = later(state, old.getLastSuccessfulTime(), state.lastSuccess().orElse(null));
-        if (uids(active).equals(uids(old.getActive())) && Objects.equals(scheduled, old.getLastScheduleTime())
-                && Objects.equals(succeeded, old.getLastSuccessfulTime())) {
+        boolean sameRuns = uidsExcept(justStarted, active).equals(uidsExcept(justStarted, old.getActive()));
+        boolean sameTime = !justStarted.isEmpty() || Objects.equals(scheduled, old.getLastScheduleTime());
+        if (sameRuns && sameTime && Objects.equals(succeeded, old.getLastSuccessfulTime())) {
             return null;
         }
         return new CronAction.Publish(new CronJobStatus(active, scheduled, succeeded));
@@ -66,8 +72,9 @@ final class CleanUpStep {
         return rounded.isAfter(state.plausible(published)) ? rounded.toString() : published;
     }
 
-    private static Set<String> uids(List<ObjectReference> jobs) {
-        return jobs.stream().map(ObjectReference::getUid).collect(Collectors.toSet());
+    private static Set<String> uidsExcept(Set<String> ignored, List<ObjectReference> jobs) {
+        return jobs.stream().map(ObjectReference::getUid).filter(uid -> !ignored.contains(uid))
+                .collect(Collectors.toSet());
     }
 
     private static @Nullable CronAction pruneSuccessful(CronState state) {

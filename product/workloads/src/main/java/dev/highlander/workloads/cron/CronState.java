@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.Backlog.Started;
@@ -98,6 +99,18 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     /** The runs that have neither succeeded nor failed. */
     public List<Run> unfinished() {
         return IndexedRuns.of(runs).unfinished();
+    }
+
+    /** The runs that the CronJob's status lists as active. */
+    public List<Run> active() {
+        return unfinished().stream().filter(run -> !run.deleting() && !run.waitsInBacklog()).toList();
+    }
+
+    /** If a host program's run has only just started, when the CronJob's status must list it. A short run has ended by then. */
+    public Optional<Instant> unlistedUntil(Run run) {
+        Instant end = run.startedAt().plus(HostProgram.PROGRESS_DELAY);
+        boolean isNew = !now.isBefore(run.startedAt()) && now.isBefore(end);
+        return isNew && HostProgram.isRun(run.job()) ? Optional.of(end) : Optional.empty();
     }
 
     /** The Jobs that wait for admission. One of the backlog does not while the workload is suspended. */

@@ -105,11 +105,11 @@ public final class ControllerContext implements AutoCloseable {
         throw new IOException("this controller asks no registry");
     };
 
-    /** Starts the informers, which call {@code changed} with every workload that a change concerns. */
+    /** Starts the informers, which call {@code changed} with every workload that a change concerns, or {@code runsChanged} if it concerns no guard. */
     public ControllerContext(KubernetesClient client, Access access, WorkloadSettings settings, InstantSource clock,
             TimeSource time,
             WorkloadListener listener,
-            Consumer<WorkloadKey> changed) {
+            Consumer<WorkloadKey> changed, Consumer<WorkloadKey> runsChanged) {
         this.client = client;
         this.settings = settings;
         this.clock = clock;
@@ -130,7 +130,7 @@ public final class ControllerContext implements AutoCloseable {
         }
         holders = new HolderHistory(leases, settings.identity().tenant(), clock);
         cache = new InformerCache(informers, memory, client, settings, holders,
-                desiredLater.thenApply(states -> states::isNamedAfterWorkload), changed);
+                desiredLater.thenApply(states -> states::isNamedAfterWorkload), changed, runsChanged);
         pending = new PendingWrites(cache, memory);
         overrides = new Overrides(informers, client, settings, changed);
         references = new ReferencedResources(client, settings, changed);

@@ -109,6 +109,10 @@ public final class LeaderTerm implements AutoCloseable {
     /** Has a workload reconciled, and its guard looked at. */
     public void enqueue(WorkloadKey key) {
         queue.enqueue(key);
+        enqueueGuard(key);
+    }
+
+    public void enqueueGuard(WorkloadKey key) {
         parts.failovers().enqueue(key);
     }
 

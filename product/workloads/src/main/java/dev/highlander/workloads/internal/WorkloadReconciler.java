@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,7 +110,15 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         Map<String, Pod> byName = new HashMap<>();
         prepared.forEach(pod -> byName.put(pod.getMetadata().getName(), pod));
         return new FailoverController.Handoff(snapshot.subject(), snapshot.previous().guard(),
-                pod -> pod.equals(byName.get(pod.getMetadata().getName())));
+                new PreparedPods(byName));
+    }
+
+    /** A record, so that two hand-offs of the same pods are equal. */
+    private record PreparedPods(Map<String, Pod> byName) implements Predicate<Pod> {
+        @Override
+        public boolean test(Pod pod) {
+            return pod.equals(byName.get(pod.getMetadata().getName()));
+        }
     }
 
     private static Plan planAfter(RuntimeException error) {

@@ -29,6 +29,15 @@ import java.util.stream.Stream;
  * @param modernCluster whether the cluster has native sidecars, scheduling gates and {@code podReplacementPolicy}: Kubernetes 1.29 or later
  */
 public record Safeguards(String program, String template, boolean modernCluster) {
+    /** Rises whenever a release adds something to every CronJob. */
+    private static final String CRON_VERSION = "2";
+
+    /** Whether a CronJob was rendered with these safeguards. */
+    public boolean areAppliedTo(CronJob cron) {
+        MarkedObject marked = new MarkedObject(cron);
+        return marked.annotation(Marks.TEMPLATE).equals(template)
+                && marked.annotation(Marks.SAFEGUARDS).equals(CRON_VERSION);
+    }
 
     /** Changes a freshly rendered main object in place. */
     public void applyTo(HasMetadata main, WorkloadSpec spec) {
@@ -92,7 +101,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
     /** Every Job of the template begins suspended, also one from {@code kubectl create job --from}, until the leader admits it. */
     private void takeOverScheduling(CronJob cron) {
         PodTemplates.annotate(cron.getMetadata(), Marks.SUSPENDED, String.valueOf(cron.getSpec().getSuspend()));
-        PodTemplates.annotate(cron.getMetadata(), Marks.SAFEGUARDS, "2");
+        PodTemplates.annotate(cron.getMetadata(), Marks.SAFEGUARDS, CRON_VERSION);
         cron.getSpec().setSuspend(true);
         var job = cron.getSpec().getJobTemplate();
         job.getSpec().setSuspend(true);

@@ -141,6 +141,16 @@ class ScheduleTest {
         assertThat(model.misses).hasSize(misses);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 0", "', image: app', 1"})
+    void theCronJobListsARunOfAHostProgramOnlyAfterASecond(String image, int listedAtOnce) {
+        model.edit("schedule: '* * * * *'" + image);
+        settleAt("12:01");
+        assertThat(model.state().status().getActive()).hasSize(listedAtOnce);
+        settleAt("12:01:01");
+        assertThat(model.state().status().getActive()).hasSize(1);
+    }
+
     @Test
     void aDueTimeReplacesNoBackfill() {
         model.edit(MINUTELY + ", concurrencyPolicy: Replace");

@@ -210,8 +210,12 @@ final class WritePipeline {
     /** Updates managedFields. Server-side apply has already done so while merging. */
     private void updateManagedFields(WriteRequest request, ObjectNode object, @Nullable ObjectNode old) {
         Kind kind = request.kind();
-        Owner owner = owner(request);
         boolean apply = request.options().apply();
+        if (!apply && UntrackedObjects.include(kind, object, old)) {
+            Metadata.of(object).node().remove("managedFields");
+            return;
+        }
+        Owner owner = owner(request);
         if (request.subresource().equals(Subresource.SCALE) && kind.scale() != null && old != null) {
             List<String> replicas = List.of(kind.scale().specReplicas().substring(1).split("/", -1));
             if (apply) {

@@ -16,6 +16,7 @@ import dev.highlander.reconcile.Expectations;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.select.LabelQuery;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -52,6 +53,7 @@ public final class JobController implements ControlLoop {
     private final TrackingFinalizer finalizer;
     private final Expectations<NamespacedName> statuses;
     private final Pace pace;
+    private final RunProgress progress;
     private final Instant startedAt;
     /** The in-memory state of unfinished Jobs. */
     private final ConcurrentHashMap<NamespacedName, Remembered> memories = new ConcurrentHashMap<>();
@@ -68,10 +70,11 @@ public final class JobController implements ControlLoop {
         this.requests = new ApiRequests(view.client());
         this.claims = new Claims(view.client(), List.of(JobPodMetadata.TRACKING));
         this.pods = new PodWriter(view, events);
-        this.finalizer = new TrackingFinalizer(view.client());
+        this.finalizer = new TrackingFinalizer(requests);
         this.statuses = new Expectations<>(name -> jobs.get(name.toString()), jobs::revision, view.time(),
                 PodWriter.PATIENCE);
         this.pace = new Pace(view.time());
+        this.progress = new RunProgress(view.time());
         this.controller = Controller.named("job").reconciler(this::reconcile).workers(WORKERS).time(view.time())
                 .build();
         jobs.feed(job -> List.of(NamespacedName.of(job)), controller::enqueue);
@@ -104,6 +107,7 @@ public final class JobController implements ControlLoop {
             pods.forget(name);
             statuses.forget(name);
             pace.forget(name);
+            progress.forget(name);
             memories.remove(name);
             return Outcome.done();
         }
@@ -139,7 +143,12 @@ public final class JobController implements ControlLoop {
         // Remember this before the status write, whose outcome may be unknown.
         memory = memory.released(snapshot, plan);
         remember(name, job, memory);
+        Duration delay = refusal == null && released.isEmpty() ? progress.delay(job, plan.status()) : Duration.ZERO;
+        if (delay.isPositive()) {
+            return Outcome.again(plan.again() == null || delay.compareTo(plan.again()) < 0 ? delay : plan.again());
+        }
         report(name, snapshot, plan.status());
+        progress.forget(name);
         remember(name, job, memory.reported(snapshot));
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
             // Retried with backoff.
@@ -186,10 +195,15 @@ public final class JobController implements ControlLoop {
         Job job = snapshot.job();
         String path = "/apis/batch/v1/namespaces/" + job.getMetadata().getNamespace() + "/jobs/"
                 + job.getMetadata().getName();
+        boolean isRun = HostProgram.isRun(job);
+        // The API server ignores the spec here, and that of a run is most of the request.
         statuses.written(name, name, requests.replace(path + "/status",
-                new Job(job.getApiVersion(), job.getKind(), job.getMetadata(), job.getSpec(), status)));
-        JobEvent.between(snapshot.status(), status, snapshot.settings())
-                .forEach(news -> events.record(Events.reference(job), news.type(), news.reason(), news.message()));
+                new Job(job.getApiVersion(), job.getKind(), job.getMetadata(), isRun ? null : job.getSpec(), status)));
+        for (JobEvent news : JobEvent.between(snapshot.status(), status, snapshot.settings())) {
+            if (!isRun || news.type() == Events.Type.WARNING) {
+                events.record(Events.reference(job), news.type(), news.reason(), news.message());
+            }
+        }
     }
 
     /** Returns the Job's in-memory state. A recreated Job starts with none. */

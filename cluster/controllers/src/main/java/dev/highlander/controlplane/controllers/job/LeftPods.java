@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.job;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.controlplane.controllers.loop.ControlLoop;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
@@ -30,7 +31,7 @@ public final class LeftPods implements ControlLoop {
         this.view = view;
         this.jobs = view.all(Job.class);
         this.pods = view.all(Pod.class);
-        this.finalizer = new TrackingFinalizer(view.client());
+        this.finalizer = new TrackingFinalizer(new ApiRequests(view.client()));
         this.controller = Controller.named("job-left-pods").reconciler(this::reconcile).workers(WORKERS)
                 .time(view.time()).build();
         pods.feed(pod -> left(pod) ? List.of(NamespacedName.of(pod)) : List.of(), controller::enqueue);

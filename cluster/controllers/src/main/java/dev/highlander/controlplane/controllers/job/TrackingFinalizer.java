@@ -1,18 +1,15 @@
 package dev.highlander.controlplane.controllers.job;
 
+import dev.highlander.reconcile.ApiRequests;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Removes the finalizer {@link JobPodMetadata#TRACKING} from pods. */
-record TrackingFinalizer(KubernetesClient client) {
+record TrackingFinalizer(ApiRequests requests) {
 
     /** Removes the finalizer, regardless of the resourceVersion. */
     void remove(Pod pod) {
@@ -34,8 +31,8 @@ record TrackingFinalizer(KubernetesClient client) {
         metadata.put("uid", seen.getUid());
         metadata.put("$deleteFromPrimitiveList/finalizers", List.of(JobPodMetadata.TRACKING));
         try {
-            client.pods().inNamespace(seen.getNamespace()).withName(seen.getName()).patch(
-                    PatchContext.of(PatchType.STRATEGIC_MERGE), Serialization.asJson(Map.of("metadata", metadata)));
+            requests.patchStrategically("/api/v1/namespaces/" + seen.getNamespace() + "/pods/" + seen.getName(),
+                    Map.of("metadata", metadata));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;

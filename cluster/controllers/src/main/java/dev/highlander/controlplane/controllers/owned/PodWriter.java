@@ -8,6 +8,7 @@ import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Expectations;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.Rejections;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -149,7 +150,9 @@ public final class PodWriter {
         }
         expectations.written(NamespacedName.of(owner), NamespacedName.of(namespace, created.name()),
                 created.resourceVersion());
-        events.normal(owner, "SuccessfulCreate", wording.done("create", owner, created.name()));
+        if (!HostProgram.isRun(pod.getSpec())) {
+            events.normal(owner, "SuccessfulCreate", wording.done("create", owner, created.name()));
+        }
     }
 
     /**

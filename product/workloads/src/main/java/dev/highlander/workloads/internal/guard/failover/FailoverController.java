@@ -40,6 +40,8 @@ public final class FailoverController implements AutoCloseable {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(20);
     /** After an error the Lease is polled on, without a back-off. */
     private static final Duration RETRY = Duration.ofSeconds(1);
+    /** For how long a hand-off that equals the last one causes no turn. */
+    private static final Duration SAME_HANDOFF = Duration.ofSeconds(5);
 
     private final Function<WorkloadKey, GuardTarget> targets;
     private final GuardObserver observer;
@@ -47,6 +49,7 @@ public final class FailoverController implements AutoCloseable {
     private final GuardExecutor executor;
     private final GuardEvents events;
     private final Consumer<WorkloadKey> reportChanged;
+    private final TimeSource time;
     private final Controller<Item> queue;
     private final Map<WorkloadKey, Followed> followed = new ConcurrentHashMap<>();
 
@@ -68,6 +71,7 @@ public final class FailoverController implements AutoCloseable {
     /** The state of one workload. Its monitor guards its fields, and all that the observer remembers of that workload. */
     private static final class Followed {
         volatile Optional<Handoff> handoff = Optional.empty();
+        volatile long handedOffAt;
         GuardReport report = GuardReport.NONE;
         Optional<Fault> rejection = Optional.empty();
         Optional<RuntimeException> failure = Optional.empty();
@@ -82,6 +86,7 @@ public final class FailoverController implements AutoCloseable {
         this.executor = executor;
         this.events = events;
         this.reportChanged = reportChanged;
+        this.time = time;
         this.queue = Controller.named("failovers").<Item>reconciler(item -> switch (item) {
             case Item.Workload(WorkloadKey key) -> authority.turn(key, () -> reconcile(key));
             // Any one shard may remove a marker, so it is assigned like a process of its name.
@@ -123,7 +128,13 @@ public final class FailoverController implements AutoCloseable {
 
     /** Acts on a workload from now on. */
     public void follow(WorkloadKey key, Handoff handoff) {
-        stateOf(key).handoff = Optional.of(handoff);
+        Followed state = stateOf(key);
+        // The workload is also reconciled for its Jobs and records, which no failover reads.
+        if (state.handoff.equals(Optional.of(handoff)) && time.since(state.handedOffAt).compareTo(SAME_HANDOFF) < 0) {
+            return;
+        }
+        state.handedOffAt = time.nanos();
+        state.handoff = Optional.of(handoff);
         enqueue(key);
     }
 

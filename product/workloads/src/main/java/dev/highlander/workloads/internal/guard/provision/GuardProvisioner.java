@@ -200,6 +200,11 @@ public final class GuardProvisioner {
         }
         // The workload had no guard until now. Only then is a missing Lease known to have no holder.
         updateLeases(snapshot, settings, lease -> initializeLease(snapshot, lease));
+        // This write would make a holder's next one conflict.
+        if (snapshot.rendering().orElseThrow().spec().template().failsOver() && guardedPods(snapshot).isEmpty()) {
+            GuardRights.leases(settings, countOrdinals(snapshot))
+                    .forEach(lease -> api.untrackLease(snapshot.key().namespace(), lease));
+        }
         return api.create(tokens.withCurrentKeys(blank));
     }
 

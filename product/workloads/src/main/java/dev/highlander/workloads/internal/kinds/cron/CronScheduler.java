@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.kinds.cron;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
@@ -23,8 +24,10 @@ import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
+import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -271,15 +274,14 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 leader.events().warning(snapshot, Reason.MissedSchedule, message);
                 yield state.cron();
             }
-            case CronAction.Create(Job job, String cause) -> recordEvent(state, api.create(job), Reason.Created, cause);
+            case CronAction.Create(Job job, String cause) -> create(state, job, cause);
             case CronAction.Admit(Job job) -> suspend(job, false, Marks.ADMITTED, state.now());
             case CronAction.Complete(Job job) -> recordEvent(state, suspend(job, true, Run.COMPLETED, state.now()),
                     Reason.Completed, "its main container has succeeded, so it is suspended to stop its sidecars");
             case CronAction.Stop(Job job) -> recordEvent(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
                     Reason.Stopping, "stopped on request");
             case CronAction.Withdraw withdrawal -> withdraw(state, withdrawal);
-            case CronAction.Delete(HasMetadata object, String cause) ->
-                recordEvent(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
+            case CronAction.Delete(HasMetadata object, String cause) -> delete(state, object, cause);
             case CronAction.Publish(CronJobStatus status) ->
                 api.patchStatus(state.cron(),
                         JSON.createObjectNode().putNull("active").setAll(JSON.<ObjectNode>valueToTree(status)));
@@ -295,6 +297,22 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             listener.broke(snapshot.key(), "run-failed");
         }
         return state.cron();
+    }
+
+    /** The history tells of a host program's runs, so only a Job that repeats another gets an event. */
+    private HasMetadata create(CronState state, Job job, String cause) {
+        Job created = leader.api().create(job);
+        boolean isRoutine = HostProgram.isRun(created) && new MarkedObject(created).annotation(Run.RETRY_OF).isEmpty();
+        return isRoutine ? created : recordEvent(state, created, Reason.Created, cause);
+    }
+
+    /** The Job of a host program whose run is over need not wait for its pods, and goes without an event. */
+    private HasMetadata delete(CronState state, HasMetadata object, String cause) {
+        if (object instanceof Job job && HostProgram.isRun(job) && new Run(job).finished()
+                && IndexedPods.of(state.pods()).ownedBy(job).allMatch(pod -> new PodFacts(pod).ended())) {
+            return leader.api().deleteBeforePods(job).orElse(job);
+        }
+        return recordEvent(state, leader.api().deleteWithPods(object).orElse(object), Reason.Deleted, cause);
     }
 
     /** A pod that has been scheduled, claimed or started since it was listed makes this conflict, and stays. */
@@ -337,6 +355,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         state.nextTime().ifPresent(wakeUps::add);
         for (Run run : unfinished) {
             run.pausedUntil().filter(state.now()::isBefore).ifPresent(wakeUps::add);
+            state.unlistedUntil(run).ifPresent(wakeUps::add);
         }
         return Duration.between(now, Collections.min(wakeUps));
     }

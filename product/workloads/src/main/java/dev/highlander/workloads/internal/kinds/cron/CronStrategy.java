@@ -70,7 +70,9 @@ public final class CronStrategy implements KindStrategy {
     @Override
     public WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
         Optional<CronState> runs = state(snapshot);
-        WorkloadStatus status = snapshot.main().map(cron -> status((CronJob) cron, snapshot.observed().pods()))
+        int activeRuns = runs.map(state -> state.active().size()).orElse(0);
+        WorkloadStatus status = snapshot.main()
+                .map(cron -> status((CronJob) cron, snapshot.observed().pods(), activeRuns))
                 .orElse(ObjectStatus.MISSING).status(snapshot, plan,
                         fault.or(() -> runs.flatMap(state -> CronHealth.fault(state, snapshot.observed().warning()))));
         if (runs.isEmpty()) {
@@ -98,8 +100,14 @@ public final class CronStrategy implements KindStrategy {
 
     /** What a CronJob shows by itself. {@link CronHealth} judges the runs of one that the leader schedules. */
     public static ObjectStatus status(CronJob cron, List<Pod> pods) {
+        return status(cron, pods, 0);
+    }
+
+    /** The Jobs show {@code activeRuns} before the CronJob's status does. */
+    private static ObjectStatus status(CronJob cron, List<Pod> pods, int activeRuns) {
         CronJobStatus status = requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
-        boolean running = !status.getActive().isEmpty();
+        int active = Math.max(activeRuns, status.getActive().size());
+        boolean running = active > 0;
         String last = requireNonNullElse(status.getLastScheduleTime(), "");
         Finding finding = new Finding(running ? Phase.Running : Phase.Scheduled, "Scheduled", "", true, true, true, "",
                 Optional.empty());
@@ -110,7 +118,7 @@ public final class CronStrategy implements KindStrategy {
             finding = finding.with(Reason.LastRunFailed
                     .fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
         }
-        return new ObjectStatus(finding, Figures.ofRuns(status.getActive().size(), last));
+        return new ObjectStatus(finding, Figures.ofRuns(active, last));
     }
 
     /** A CronJob's fields under the console's names. */

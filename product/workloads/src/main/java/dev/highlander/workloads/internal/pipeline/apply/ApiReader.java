@@ -1,14 +1,17 @@
 package dev.highlander.workloads.internal.pipeline.apply;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.reconcile.ApiRequests;
+import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
-import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -16,6 +19,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,22 +29,48 @@ import java.util.function.UnaryOperator;
 /** Reads from the API server, for decisions that must not rest on the informer cache. */
 public record ApiReader(KubernetesClient client) {
     public static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
+    private static final String WHOLE_OBJECTS = "application/json";
+    private static final int PAGE = 500;
 
+    /** A workload's objects of one type. They must not be changed. */
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
-        return list(type, scope, UnaryOperator.identity());
+        return listPages(type, scope, WHOLE_OBJECTS, UnaryOperator.identity());
     }
 
-    /** The same page by page, where {@code intern} may replace each object by an equal one that is in memory anyway. */
+    /**
+     * The same for objects that an informer is likely to have. The list then only tells which versions are current.
+     *
+     * @param intern returns the cached object with the uid and version of its argument, or else the argument
+     */
+    @SuppressWarnings("ReferenceEquality")
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope, UnaryOperator<T> intern) {
         List<T> own = new ArrayList<>();
-        PagedList.<T>forEach(client.resources(type).inNamespace(scope.key().namespace())
-                .withLabel(Marks.APP, scope.key().name()).withLabel(Marks.MANAGED_BY, Marks.MANAGER), object -> {
-                    if (scope.owns(object)) {
-                        // They are most of an object's size.
-                        object.getMetadata().setManagedFields(new ArrayList<>());
-                        own.add(intern.apply(object));
-                    }
-                });
+        for (T metadata : listPages(type, scope, Responses.METADATA_LIST, UnaryOperator.identity())) {
+            T cached = intern.apply(metadata);
+            if (cached == metadata) {
+                return listPages(type, scope, WHOLE_OBJECTS, intern);
+            }
+            own.add(cached);
+        }
+        return own;
+    }
+
+    private <T extends HasMetadata> List<T> listPages(Class<T> type, Scope scope, String mediaType,
+            UnaryOperator<T> intern) {
+        String selector = Marks.APP + "=" + scope.key().name() + "," + Marks.MANAGED_BY + "=" + Marks.MANAGER;
+        String firstPage = new ObjectName(type, scope.key().namespace(), "").collection() + "?labelSelector="
+                + URLEncoder.encode(selector, UTF_8) + "&limit=" + PAGE;
+        ApiRequests requests = new ApiRequests(client);
+        List<T> own = new ArrayList<>();
+        String next = "";
+        do {
+            String page = next.isEmpty() ? firstPage : firstPage + "&continue=" + URLEncoder.encode(next, UTF_8);
+            next = Responses.readPage(requests.get(page, mediaType), type, object -> {
+                if (scope.owns(object)) {
+                    own.add(intern.apply(object));
+                }
+            });
+        } while (!next.isEmpty());
         return own;
     }
 

@@ -22,12 +22,14 @@ import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ManagedFieldsEntry;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -127,9 +129,23 @@ public final class ApiWriter {
 
     /** Overwrites a record, which nobody else writes. */
     public WorkloadRecord replace(WorkloadRecord old, WorkloadRecord next) {
+        return replace(old, next, false);
+    }
+
+    /** The same for a record that each run writes. A host program's loses its {@code managedFields}, which nobody reads. */
+    public WorkloadRecord replace(WorkloadRecord old, WorkloadRecord next, boolean ofHostProgram) {
         checkEpoch(old);
         next.setMetadata(new ObjectMetaBuilder(old.getMetadata()).build());
+        if (ofHostProgram) {
+            next.getMetadata().setManagedFields(List.of(new ManagedFieldsEntry()));
+        }
         return put(withEpoch(next));
+    }
+
+    /** Removes the {@code managedFields} of a Lease. Later updates add none. */
+    public void untrackLease(String namespace, String name) {
+        write(() -> requests.merge(new ObjectName(Lease.class, namespace, name).path(),
+                Map.of("metadata", Map.of("managedFields", List.of(Map.of())))));
     }
 
     /** Writes a record that has no epoch at its resource version, or creates it if it has none. */
@@ -142,9 +158,7 @@ public final class ApiWriter {
     }
 
     private WorkloadRecord put(WorkloadRecord record) {
-        String response = write(() -> Optional.ofNullable(client.raw(path(record) + AS_LEADER, "PUT", record))
-                .orElseThrow(() -> new KubernetesClientException(ObjectName.of(record) + " was deleted", 404, null)));
-        return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
+        return read(write(() -> requests.put(path(record) + AS_LEADER, record)), record);
     }
 
     /** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
@@ -278,6 +292,11 @@ public final class ApiWriter {
         return object instanceof Pod
                 ? delete(object)
                 : delete(object, JSON.objectNode().put("propagationPolicy", "Foreground"));
+    }
+
+    /** The same, but the garbage collector deletes its pods afterwards. */
+    public Optional<HasMetadata> deleteBeforePods(HasMetadata object) {
+        return delete(object, JSON.objectNode().put("propagationPolicy", "Background"));
     }
 
     /** The same, leaving its dependents. */

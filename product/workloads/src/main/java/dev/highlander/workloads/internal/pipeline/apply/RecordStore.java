@@ -235,7 +235,9 @@ public final class RecordStore {
             WorkloadRecord next = blank(key.namespace(), name(key),
                     Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
             next.setSpec(history);
-            WorkloadRecord written = base.isPresent() ? api.replace(keepMissed(base.get()), next) : api.create(next);
+            WorkloadRecord written = base.isPresent()
+                    ? api.replace(keepMissed(base.get()), next, cache.isHostProgram(key))
+                    : api.create(next);
             pending.written(key, written);
             changed.run();
         }

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.cache;
 
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
@@ -17,6 +18,7 @@ import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
@@ -74,10 +76,11 @@ public final class InformerCache {
      *
      * @param namedAfterWorkload judges an object that is not cached, once the desired states are wired
      * @param changed called with the key of every workload that a change concerns
+     * @param runsChanged called instead for a change of a Job, a CronJob or a record, which concerns no guard
      */
     public InformerCache(Informers informers, WorkloadMemory memory, KubernetesClient client, WorkloadSettings settings,
             HolderHistory history, CompletableFuture<Predicate<ObjectReference>> namedAfterWorkload,
-            Consumer<WorkloadKey> changed) {
+            Consumer<WorkloadKey> changed, Consumer<WorkloadKey> runsChanged) {
         this.settings = settings;
         resourceWrites = new PendingWrites(this, memory);
         CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
@@ -87,14 +90,14 @@ public final class InformerCache {
                 .handler(deletions.before(history));
         pods = follow(podSource, changed);
         OnDelete<Job> onJobDeleted = new OnDelete<>(job -> exits.forgetJob(job.getMetadata().getUid()));
-        jobs = follow(informers.watch(client, Job.class).handler(onJobDeleted), changed);
+        jobs = follow(informers.watch(client, Job.class).handler(onJobDeleted), runsChanged);
         OnDelete<WorkloadRecord> onRecordDeleted = new OnDelete<>(record -> ownWorkload(record).forEach(exits::forget));
-        records = follow(informers.watch(client, WorkloadRecord.class).handler(onRecordDeleted), changed);
+        records = follow(informers.watch(client, WorkloadRecord.class).handler(onRecordDeleted), runsChanged);
         CompletableFuture<Void> recordsKnown = informers.whenSynced();
         var _ = recordsKnown.thenRun(() -> jobsKnown.complete(null));
         for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
                 Service.class)) {
-            objects.put(type, follow(informers.watch(client, type), changed));
+            objects.put(type, follow(informers.watch(client, type), type == CronJob.class ? runsChanged : changed));
         }
         for (WorkloadKind kind : WorkloadKind.values()) {
             Informer<? extends WorkloadResource> informer = informers.watch(client, CustomResources.type(kind))
@@ -301,6 +304,11 @@ public final class InformerCache {
             return Stream.ofNullable(pod(workload).orElse(null));
         }
         return objectsOf(workload).filter(object -> !(object instanceof Service));
+    }
+
+    public boolean isHostProgram(WorkloadKey workload) {
+        return mainObjectsOf(workload).flatMap(main -> PodTemplates.of(main).stream())
+                .anyMatch(template -> HostProgram.isIn(template.getSpec()));
     }
 
     public boolean hasOwnTenantLabel(HasMetadata object) {

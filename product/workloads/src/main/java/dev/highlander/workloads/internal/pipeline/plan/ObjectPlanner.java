@@ -43,12 +43,17 @@ public final class ObjectPlanner {
                 .orElseGet(() -> main.filter(object -> runs(object, rendering.program())).isPresent()
                         ? ""
                         : snapshot.observed().predecessor().get());
-        List<Rendered> desired = rendering.objects();
         Map<String, String> writtenVersions = snapshot.tracked().writtenVersions();
-        if (main.isPresent()) {
+        List<Rendered> desired;
+        if (main.isEmpty()) {
+            desired = rendering.objects();
+        } else if (predecessor.isEmpty() && isCronJobAsWritten(main.get(), snapshot, rendering)) {
+            desired = List.of(new Rendered(main.get(), rendering.fingerprint()));
+        } else {
             // An object that is to take a program over waits suspended.
             desired = predecessor.isEmpty()
-                    ? TemplateUpgrade.choose(main.get(), snapshot.observed().pods(), desired, rendering::plain)
+                    ? TemplateUpgrade.choose(main.get(), snapshot.observed().pods(), rendering.objects(),
+                            rendering::plain)
                     : rendering.suspended().objects();
             FailedPulls pulls = FailedPulls.of(snapshot);
             if (pulls.areEndedBy(desired.getFirst().object()) && !pulls.areEndedBy(main.get())) {
@@ -68,6 +73,18 @@ public final class ObjectPlanner {
         return plan.equals(Plan.IN_SYNC)
                 ? plan.with(main.flatMap(object -> recordConfig(object, snapshot.configDigest())).stream().toList())
                 : plan;
+    }
+
+    /** Each run reconciles its CronJob many times. One that we have written from this spec need not be rendered for that. */
+    private static boolean isCronJobAsWritten(HasMetadata main, Snapshot snapshot, Rendering rendering) {
+        return main instanceof CronJob cron && rendering.names().size() == 1
+                && isWrittenByUs(cron, snapshot.tracked().writtenVersions())
+                && new MarkedObject(cron).annotation(Marks.FINGERPRINT).equals(rendering.fingerprint())
+                && rendering.safeguards().areAppliedTo(cron) && FailedPulls.of(snapshot).pods().isEmpty();
+    }
+
+    private static boolean isWrittenByUs(HasMetadata object, Map<String, String> writtenVersions) {
+        return Tracker.version(object).equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid())));
     }
 
     /** The actions that turn the existing objects into the desired ones, of which the main one is first. */
@@ -95,9 +112,7 @@ public final class ObjectPlanner {
                         .requeue(Plan.RESYNC);
             }
             if (scope.isLeader()) {
-                update(object, wanted,
-                        Tracker.version(object)
-                                .equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid()))))
+                update(object, wanted, isWrittenByUs(object, writtenVersions))
                         .or(() -> Optional.of(new Action.Adopt(object, wanted.fingerprint()))
                                 .filter(_ -> scope.needsAdoption(object, ownerUid)))
                         .ifPresent(actions::add);

@@ -45,6 +45,7 @@ public final class TimelineWriter implements AutoCloseable {
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
+    private final InformerCache cache;
     private final HolderHistory holders;
     private final TimelineRecords timelines;
     private final InjectedWorkloads injected;
@@ -63,6 +64,7 @@ public final class TimelineWriter implements AutoCloseable {
     public TimelineWriter(ApiWriter api, Authority authority, InformerCache cache, HolderHistory holders,
             TimelineRecords timelines, InjectedWorkloads injected, DesiredStates desired,
             TimeSource time) {
+        this.cache = cache;
         this.holders = holders;
         this.timelines = timelines;
         this.injected = injected;
@@ -171,7 +173,8 @@ public final class TimelineWriter implements AutoCloseable {
     }
 
     private void write(WorkloadKey key, Optional<WorkloadRecord> stored, WorkloadRecord next) {
-        WorkloadRecord response = stored.map(old -> api.replace(old, next)).orElseGet(() -> api.create(next));
+        WorkloadRecord response = stored.map(old -> api.replace(old, next, cache.isHostProgram(key)))
+                .orElseGet(() -> api.create(next));
         pending.written(key, response);
         if (TimelineRecords.content(response).timeline().isEmpty()) {
             log.warn("the API server has dropped the timeline; apply this version's CRD of WorkloadRecords"

@@ -1,6 +1,9 @@
 package dev.highlander.workloads.internal.kinds.cron.runs;
 
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.logs.tail.LogTail;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The Jobs of one cron job that are active or not yet in its history, and the output that is being read for them. Thread-safe. */
 final class PendingRuns {
@@ -27,11 +31,16 @@ final class PendingRuns {
     private static final Duration BEFORE_DEADLINE = Duration.ofSeconds(10);
     /** A host program's output may be an alarm, and a busy server's first response takes seconds. No run waits for this. */
     private static final Duration HOST_LOG_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(3);
 
     private final Scope scope;
     /** The last version of each Job that was seen, by uid. */
     private final Map<String, Job> jobs = new LinkedHashMap<>();
     private final Map<String, LogTail> tails = new HashMap<>();
+    /** The names of the pods that are not being deleted. Of any other, only this leader may know the outcome. */
+    private Set<String> lastingPods = Set.of();
+    /** Since when the history has waited for a Job to complete, in nanoseconds; null if it does not. */
+    private @Nullable Long waitingSince;
 
     PendingRuns(Scope scope) {
         this.scope = scope;
@@ -41,7 +50,9 @@ final class PendingRuns {
         return scope;
     }
 
-    synchronized void observe(List<Job> present) {
+    synchronized void observe(List<Job> present, List<Pod> pods) {
+        lastingPods = pods.stream().filter(pod -> !pod.isMarkedForDeletion()).map(pod -> pod.getMetadata().getName())
+                .collect(Collectors.toSet());
         for (Job job : present) {
             if (RunRecorder.isUnrecorded(job) || !new Run(job).recorded().result().hasEnded()) {
                 jobs.merge(job.getMetadata().getUid(), job,
@@ -76,6 +87,28 @@ final class PendingRuns {
 
     synchronized List<Job> jobs() {
         return List.copyOf(jobs.values());
+    }
+
+    /**
+     * How much longer the history should wait; zero or less if it is due. When a host program has exited with 0, its Job is about to
+     * complete, and one write can then store both. The pod shows the exit meanwhile.
+     */
+    synchronized Duration delayForResult(TimeSource time) {
+        List<Job> unrecorded = jobs.values().stream().filter(RunRecorder::isUnrecorded).toList();
+        if (unrecorded.isEmpty() || !unrecorded.stream().allMatch(this::isAboutToComplete)) {
+            waitingSince = null;
+            return Duration.ZERO;
+        }
+        if (waitingSince == null) {
+            waitingSince = time.nanos();
+        }
+        return RESULT_TIMEOUT.minus(time.since(waitingSince));
+    }
+
+    private boolean isAboutToComplete(Job job) {
+        List<Attempt> attempts = JobAttempts.of(job);
+        return HostProgram.isRun(job) && !job.isMarkedForDeletion() && !new Run(job).finished() && !attempts.isEmpty()
+                && attempts.getLast().result() == RunResult.Succeeded && lastingPods.contains(attempts.getLast().pod());
     }
 
     synchronized List<LogTail> tails() {

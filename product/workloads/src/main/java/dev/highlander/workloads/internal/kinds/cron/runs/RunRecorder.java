@@ -54,6 +54,7 @@ public final class RunRecorder implements AutoCloseable {
     private final RunStore store;
     private final WorkloadListener listener;
     private final InstantSource clock;
+    private final TimeSource time;
     private final Map<WorkloadKey, PendingRuns> pending;
     private final Controller<WorkloadKey> queue;
 
@@ -64,6 +65,7 @@ public final class RunRecorder implements AutoCloseable {
         this.store = store;
         this.listener = listener;
         this.clock = clock;
+        this.time = time;
         this.pending = leader.memory().newMap();
         this.queue = Controller.named("runs").<WorkloadKey>reconciler(key -> authority.turn(key, () -> reconcile(key)))
                 .workers(WORKERS).time(time).build();
@@ -77,7 +79,7 @@ public final class RunRecorder implements AutoCloseable {
     public void observe(Scope scope, List<Job> jobs, List<Pod> pods) {
         WorkloadKey key = scope.key();
         PendingRuns runs = pending.computeIfAbsent(key, _ -> new PendingRuns(scope));
-        runs.observe(jobs);
+        runs.observe(jobs, pods);
         runs.readLogs(leader.reader().client(), pods, clock.instant());
         if (!runs.jobs().isEmpty()) {
             queue.enqueue(key);
@@ -111,7 +113,15 @@ public final class RunRecorder implements AutoCloseable {
 
     private Outcome reconcile(WorkloadKey key) {
         try {
-            Optional.ofNullable(pending.get(key)).ifPresent(runs -> write(key, runs));
+            PendingRuns runs = pending.get(key);
+            if (runs == null) {
+                return Outcome.done();
+            }
+            Duration delay = runs.delayForResult(time);
+            if (delay.isPositive()) {
+                return Outcome.again(delay);
+            }
+            write(key, runs);
             return Outcome.done();
         } catch (KubernetesClientException | StaleEpochException | OwnershipLostException e) {
             if (e instanceof OwnershipLostException

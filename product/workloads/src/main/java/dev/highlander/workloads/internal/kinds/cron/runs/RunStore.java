@@ -73,7 +73,7 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         }
         Optional<WorkloadRecord> recent = read(RECENT, owner);
         List<RecordedRun> runs = change.apply(runs(recent, owner));
-        write(api, RECENT, owner, recent, runs);
+        write(api, key, RECENT, owner, recent, runs);
         return toArchive(runs).size() >= BATCH;
     }
 
@@ -87,8 +87,8 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         Optional<WorkloadRecord> archive = read(ARCHIVE, owner);
         List<RecordedRun> runs = runs(recent, owner);
         List<RecordedRun> moved = toArchive(runs);
-        write(api, ARCHIVE, owner, archive, RunRetention.merge(runs(archive, owner), moved));
-        write(api, RECENT, owner, recent, runs.stream().filter(run -> !moved.contains(run)).toList());
+        write(api, key, ARCHIVE, owner, archive, RunRetention.merge(runs(archive, owner), moved));
+        write(api, key, RECENT, owner, recent, runs.stream().filter(run -> !moved.contains(run)).toList());
     }
 
     /** Active runs stay, and so does the newest, whose cause a late event may still correct. */
@@ -96,7 +96,8 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
         return recent.stream().limit(Math.max(0, recent.size() - 1)).filter(run -> run.result().hasEnded()).toList();
     }
 
-    private static void write(ApiWriter api, String prefix, WorkloadRecord owner, Optional<WorkloadRecord> stored,
+    private void write(ApiWriter api, WorkloadKey key, String prefix, WorkloadRecord owner,
+            Optional<WorkloadRecord> stored,
             List<RecordedRun> runs) {
         WorkloadRecord next = new WorkloadRecord();
         next.setMetadata(stored.map(WorkloadRecord::getMetadata)
@@ -105,7 +106,9 @@ public record RunStore(ApiReader reader, InformerCache cache, RecordStore record
                         .addToLabels(Marks.TENANT, new MarkedObject(owner).label(Marks.TENANT)).build()));
         next.setSpec(RunHistory.EMPTY.withRuns(RunRetention.trim(runs)));
         next.getMetadata().setOwnerReferences(List.of(ObjectName.referenceTo(owner)));
-        WorkloadRecord written = stored.isPresent() ? api.replace(next, next) : api.create(next);
+        WorkloadRecord written = stored.isPresent()
+                ? api.replace(next, next, cache.isHostProgram(key))
+                : api.create(next);
         if (written.getSpec().runs().size() < next.getSpec().runs().size()) {
             throw new KubernetesClientException(
                     "the CRD of WorkloadRecords is too old to hold runs; run `kubectl apply --server-side --force-conflicts -f deploy/crds`");
