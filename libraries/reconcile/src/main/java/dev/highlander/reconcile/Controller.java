@@ -87,6 +87,11 @@ public final class Controller<K> implements AutoCloseable {
         queue.add(key);
     }
 
+    /** The same after a delay, unless the key is due sooner. The changes that arrive meanwhile then share one reconciliation. */
+    public void enqueueAfter(K key, Duration delay) {
+        queue.addAfter(key, delay);
+    }
+
     /**
      * Call this while reconciling a key that needs no work. If the key has {@linkplain Builder#lowPriority low
      * priority}, the next such key gets its turn.

@@ -568,7 +568,7 @@ public final class WorkloadController implements AutoCloseable {
         LeaderTerm leader = term.orElse(null);
         if (leader != null) {
             context.predecessors.note(key);
-            leader.queue().enqueue(key);
+            leader.enqueue(key);
             context.desired.referrers(key).forEach(leader.queue()::enqueue);
         }
         listener.changed();

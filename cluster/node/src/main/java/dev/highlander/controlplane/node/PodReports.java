@@ -5,7 +5,6 @@ import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
-import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
@@ -66,8 +65,11 @@ final class PodReports {
             }
             // The API server ignores the spec here, and that of a host program is most of the request.
             PodSpec spec = HostProgram.isIn(pod.getSpec()) ? null : pod.getSpec();
-            byte[] response = requests.put(path(pod) + "/status", new Pod("v1", "Pod", metadata, spec, status));
-            Pod written = StaticPod.behind(Responses.read(response, Pod.class));
+            String version = requests.replace(path(pod) + "/status", new Pod("v1", "Pod", metadata, spec, status));
+            // The write was conditional, so the rest of the pod is unchanged, and the response need not be decoded.
+            Pod written = new Pod("v1", "Pod",
+                    new ObjectMetaBuilder(pod.getMetadata()).withResourceVersion(version).build(), pod.getSpec(),
+                    status);
             work.written = written;
             logPhase(pod, status);
             return Optional.of(written);

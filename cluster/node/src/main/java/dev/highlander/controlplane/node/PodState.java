@@ -69,7 +69,7 @@ final class PodState {
     Optional<Refusal> refusal = Optional.empty();
     /** Why the running pod is being evicted or failed. Any thread. */
     volatile Optional<Refusal> eviction = Optional.empty();
-    /** The response to our last status write, which may be newer than the informer's version. */
+    /** The pod after our last status write, which may be newer than the informer's version. */
     @Nullable
     Pod written;
     /** When a run's status first had a change that is not written yet. */

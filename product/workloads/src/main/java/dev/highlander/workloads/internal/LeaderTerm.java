@@ -9,6 +9,7 @@ import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.reconcile.internal.Rejections;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.guard.LeaseWatch;
@@ -55,6 +56,7 @@ public final class LeaderTerm implements AutoCloseable {
     /** Conflicts that last this long are no race: a missing CRD, for example, looks the same. */
     private static final Duration CONFLICT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OWNERSHIP_LOST_DELAY = Duration.ofMillis(500);
+    private static final Duration RUN_BATCH = Duration.ofMillis(250);
 
     private final ControllerContext context;
     private final long epoch;
@@ -106,14 +108,21 @@ public final class LeaderTerm implements AutoCloseable {
         oldLeases.start();
     }
 
-    /** Has a workload reconciled, and its guard looked at. */
+    /** Has a workload reconciled after a change. */
     public void enqueue(WorkloadKey key) {
-        queue.enqueue(key);
-        enqueueGuard(key);
+        queue.enqueueAfter(key, delayOf(key));
     }
 
+    /** Has its guard looked at after a change. */
     public void enqueueGuard(WorkloadKey key) {
-        parts.failovers().enqueue(key);
+        parts.failovers().enqueueAfter(key, delayOf(key));
+    }
+
+    /** A host program's run makes some twenty changes in quick succession, and waits for the leader only before its start. */
+    private Duration delayOf(WorkloadKey key) {
+        boolean mayWait = key.kind() == WorkloadKind.CRON_JOB && context.cache.isHostProgram(key)
+                && !context.cache.hasHeldRun(key);
+        return mayWait ? RUN_BATCH : Duration.ZERO;
     }
 
     public Controller<WorkloadKey> queue() {
@@ -243,6 +252,7 @@ public final class LeaderTerm implements AutoCloseable {
         String namespace = lease.substring(0, lease.indexOf('/'));
         if (owner.isPresent()) {
             enqueue(owner.get());
+            enqueueGuard(owner.get());
         } else if (context.settings.everyNamespace() || context.settings.namespace().equals(namespace)) {
             InjectedWorkload.keyOf(namespace, lease.substring(namespace.length() + 1)).ifPresent(queue::enqueue);
         }

@@ -101,9 +101,9 @@ public final class FailoverController implements AutoCloseable {
     }
 
     /** Does nothing for a workload that is not followed. */
-    public void enqueue(WorkloadKey key) {
+    public void enqueueAfter(WorkloadKey key, Duration delay) {
         if (followed.getOrDefault(key, new Followed()).handoff.isPresent()) {
-            queue.enqueue(new Item.Workload(key));
+            queue.enqueueAfter(new Item.Workload(key), delay);
         }
     }
 
@@ -135,7 +135,7 @@ public final class FailoverController implements AutoCloseable {
         }
         state.handedOffAt = time.nanos();
         state.handoff = Optional.of(handoff);
-        enqueue(key);
+        queue.enqueue(new Item.Workload(key));
     }
 
     /** The same for a workload whose reconciliation fails, unless an earlier one has passed it on. */

@@ -311,6 +311,12 @@ public final class InformerCache {
                 .anyMatch(template -> HostProgram.isIn(template.getSpec()));
     }
 
+    /** Whether a Job or pod of a workload cannot start before the leader has admitted it or opened its gate. */
+    public boolean hasHeldRun(WorkloadKey workload) {
+        return ofApp(jobs, workload).anyMatch(job -> Boolean.TRUE.equals(job.getSpec().getSuspend()))
+                || ofApp(pods, workload).anyMatch(pod -> !pod.getSpec().getSchedulingGates().isEmpty());
+    }
+
     public boolean hasOwnTenantLabel(HasMetadata object) {
         return new MarkedObject(object).label(Marks.TENANT).equals(settings.identity().tenant());
     }
