@@ -196,7 +196,7 @@ final class JobSnapshot {
         FailureStreak before = known != null
                 ? known
                 : FailureStreak.NONE.after(ended(pod -> pod.succeeded() && !isNew(pod)),
-                        ended(pod -> pod.failed() && !isNew(pod)));
+                        ended(pod -> pod.failed() && pod.counts() && !isNew(pod)));
         return before.after(ended(pod -> pod.succeeded() && isNew(pod)), ended(pod -> pod.failed() && isNew(pod)));
     }
 
