@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +65,19 @@ class AppliedWorkloadsTest {
             cluster.kubelet.exit(cluster.kubelet.running("w").getFirst(), 0);
         }
         cluster.until("it is applied", () -> cluster.leader().applied().check(first.key()).complete());
+    }
+
+    /** The clock does not move, so the Job stays in its back-off. */
+    @Test
+    void anOldJobWithoutAPodKeepsItsWorkloadIncompleteBecauseItWillRetry() {
+        Workload first = workload(WorkloadKind.CRON_JOB, "image: v1");
+        cluster.kubelet.exit(runAndStopLeader(first), 1);
+        cluster.configure(workload(WorkloadKind.CRON_JOB, "image: v2"));
+        cluster.lead();
+        cluster.idle();
+
+        assertThat(cluster.all(Pod.class)).allMatch(pod -> pod.getStatus().getPhase().equals("Failed"));
+        assertThat(cluster.leader().applied().check(first.key()).complete()).isFalse();
     }
 
     private Pod runAndStopLeader(Workload workload) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -13,6 +15,7 @@ import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +99,29 @@ class CronSchedulerTest {
     }
 
     @Test
+    void aLateTimeDoesNotStartIfItsRecordIsAheadOfTheCache() {
+        schedule();
+        AtomicBoolean written = new AtomicBoolean();
+        AtomicBoolean created = new AtomicBoolean();
+        cluster.failing = request -> {
+            if (request.method().equals("POST") && request.rawPath().endsWith("/jobs")) {
+                created.set(true);
+            }
+            if (request.method().equals("GET") && request.rawPath().contains("/workloadrecords/cronjob.")
+                    && written.compareAndSet(false, true)) {
+                moveCursorToNow();
+            }
+            return false;
+        };
+
+        cluster.pass(Duration.ofMinutes(5));
+        cluster.until("it reads the record", () -> written.get() || created.get());
+        cluster.idle();
+
+        assertThat(created).isFalse();
+    }
+
+    @Test
     void aRunIsNotAdmittedUntilItHasTakenItsGroup() {
         schedule("concurrencyGroup: db");
         AtomicInteger writes = new AtomicInteger();
@@ -117,6 +143,16 @@ class CronSchedulerTest {
         cluster.lead();
         cluster.until("it is scheduled", () -> !cluster.leader().runRecords().isEmpty());
         cluster.idle();
+    }
+
+    /** As an earlier leader's write that has arrived late. */
+    private void moveCursorToNow() {
+        WorkloadRecord record = cluster.all(WorkloadRecord.class).stream()
+                .filter(each -> each.getMetadata().getName().startsWith("cronjob.")).findFirst().orElseThrow();
+        RunHistory.Schedule schedule = record.getSpec().schedule();
+        record.setSpec(record.getSpec().with(new RunHistory.Schedule(schedule.expression(), schedule.timeZone(),
+                cluster.clock.instant().toString(), "")));
+        cluster.client.resource(record).update();
     }
 
     private boolean isMissed() {

@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The leader and the Job controller with two servers. The test plays their nodes and the scheduler. */
 @Tag("integration")
 class ServerPlacementTest {
-    private static final Duration LONG_WAIT = Duration.ofMinutes(1);
     private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true",
             HostProgram.FAILOVER_NODE_LABEL, "true",
             "highlander.plexobject.io/api-port", "6443");
@@ -78,7 +77,7 @@ class ServerPlacementTest {
         assertThat(avoided(second)).containsExactly("one");
         exit(claim(bind(second, "two")), 0);
 
-        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        await().until(() -> run().result() == RunResult.Succeeded);
         assertThat(run().attemptCount()).isOne();
         assertThat(run().attempts()).extracting(Attempt::server).containsExactly("two");
     }
@@ -91,7 +90,7 @@ class ServerPlacementTest {
 
         cluster.configure(Workloads.of(WorkloadKind.CRON_JOB, "{name: next, command: [other], schedule: '@yearly'}"));
 
-        await().atMost(LONG_WAIT).until(() -> !cluster.status("next").nextScheduleTime().isEmpty()
+        await().until(() -> !cluster.status("next").nextScheduleTime().isEmpty()
                 && cluster.all(CronJob.class).stream().anyMatch(job -> job.getMetadata().getName().equals("next")));
         assertThat(cluster.client.resource(unclaimed).get()).isNull();
     }
@@ -109,7 +108,7 @@ class ServerPlacementTest {
         };
 
         silenceServerOne();
-        await().atMost(LONG_WAIT).until(claimed::isDone);
+        await().until(claimed::isDone);
         cluster.pass(Duration.ZERO);
 
         assertThat(cluster.all(Pod.class)).containsExactly(claimed.join());
@@ -125,19 +124,32 @@ class ServerPlacementTest {
         assertThat(cluster.all(Pod.class)).containsExactly(claimed);
     }
 
+    /** Its node starts it without a claim, so it may be running. */
+    @Test
+    void aProgramWithoutFailoverStaysOnItsSilentServer() {
+        lead(WorkloadKind.PROCESS, "user: shop");
+        Pod pod = bind(nextPod(), "one");
+        cluster.pass(Duration.ZERO);
+        silenceServerOne();
+        cluster.leader().recheck(_ -> true);
+        cluster.pass(Duration.ZERO);
+        assertThat(cluster.all(Pod.class)).extracting(stored -> stored.getMetadata().getUid())
+                .containsExactly(pod.getMetadata().getUid());
+    }
+
     @ParameterizedTest
     @CsvSource({"127, one", "1, two"})
     void anyFailureSteersTheRetryButOnlyAFailedStartTheNextRun(int exitCode, String avoidedByNextRun) {
         startRun("backoffLimit: 1, retryDelay: 1s");
         exit(claim(bind(nextPod(), "one")), exitCode);
-        await().atMost(LONG_WAIT).until(() -> run().message().contains("the next starts"));
+        await().until(() -> run().message().contains("the next starts"));
         assertThat(run().message()).contains("on server one, main exited with code " + exitCode);
         cluster.pass(Duration.ofSeconds(3));
         Pod retry = nextPod();
         assertThat(avoided(retry)).containsExactly("one");
 
         exit(claim(bind(retry, "two")), 0);
-        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        await().until(() -> run().result() == RunResult.Succeeded);
         cluster.client.resource(Run.manual(cluster.all(CronJob.class).getFirst())).create();
         assertThat(avoided(nextPod())).containsExactly(avoidedByNextRun);
     }
@@ -150,13 +162,13 @@ class ServerPlacementTest {
         reportStartProblem("one", "full");
         reportStartProblem("two", "full");
         failStart(first);
-        await().atMost(LONG_WAIT)
+        await()
                 .until(() -> cluster.status("w").toString().contains("server one cannot start it: full"));
         assertThat(cluster.all(Pod.class)).noneMatch(StartClaim::isAskedBack);
 
         reportStartProblem("two", "");
         cluster.pass(Duration.ofSeconds(6));
-        Pod asked = await().atMost(LONG_WAIT).until(cluster.client.resource(first)::require, StartClaim::isAskedBack);
+        Pod asked = await().until(cluster.client.resource(first)::require, StartClaim::isAskedBack);
         assertThat(asked.isMarkedForDeletion()).isFalse();
         PodNotice.START_CLAIMED.set(asked.getStatus(), "");
         cluster.client.resource(asked).updateStatus();
@@ -164,7 +176,7 @@ class ServerPlacementTest {
         Pod second = nextPod();
         assertThat(avoided(second)).containsExactly("one");
         exit(claim(bind(second, "two")), 0);
-        await().atMost(LONG_WAIT).until(() -> run().result() == RunResult.Succeeded);
+        await().until(() -> run().result() == RunResult.Succeeded);
         assertThat(run().attemptCount()).isOne();
     }
 
@@ -221,7 +233,7 @@ class ServerPlacementTest {
         Pod first = bind(nextPod(), "two");
         assertThat(first.getSpec().getNodeSelector()).containsEntry("kubernetes.io/hostname", "two");
         exit(first, exitCode);
-        await().atMost(LONG_WAIT).until(() -> cluster.all(WorkloadRecord.class).stream()
+        await().until(() -> cluster.all(WorkloadRecord.class).stream()
                 .anyMatch(record -> record.getMetadata().getAnnotations().toString().contains("two first")));
 
         reboot("one");
@@ -234,7 +246,7 @@ class ServerPlacementTest {
     @Test
     void aProgramWithNeitherFieldGetsAWarning() {
         lead(WorkloadKind.PROCESS, "user: shop");
-        await().atMost(LONG_WAIT).untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getReason)
+        await().untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getReason)
                 .containsOnlyOnce("NoServerChosen"));
     }
 
@@ -245,7 +257,7 @@ class ServerPlacementTest {
 
     private void startRun(String fields) {
         lead(WorkloadKind.CRON_JOB, "schedule: '@yearly', failover: true, server: one, " + fields);
-        await().atMost(LONG_WAIT).until(() -> !cluster.status("w").nextScheduleTime().isEmpty());
+        await().until(() -> !cluster.status("w").nextScheduleTime().isEmpty());
         cluster.client.resource(Run.manual(cluster.all(CronJob.class).getFirst())).create();
     }
 
@@ -290,14 +302,14 @@ class ServerPlacementTest {
             cluster.client.resource(new PodBuilder(current).editStatus().withPhase("Running")
                     .withContainerStatuses(main).endStatus().build()).updateStatus();
             String cause = "exited with code " + (2 + restarts);
-            await().atMost(LONG_WAIT).until(() -> cluster.status("w").toString().contains(cause)
+            await().until(() -> cluster.status("w").toString().contains(cause)
                     || cluster.client.resource(pod).require().isMarkedForDeletion());
             cluster.pass(Duration.ZERO);
         }
     }
 
     private void confirmDeletion(Pod pod) {
-        await().atMost(LONG_WAIT).until(() -> cluster.client.resource(pod).require().isMarkedForDeletion());
+        await().until(() -> cluster.client.resource(pod).require().isMarkedForDeletion());
         cluster.client.resource(pod).withGracePeriod(0).delete();
     }
 
@@ -313,7 +325,7 @@ class ServerPlacementTest {
     }
 
     private Pod nextPod() {
-        return await().atMost(LONG_WAIT).until(() -> cluster.all(Pod.class).stream()
+        return await().until(() -> cluster.all(Pod.class).stream()
                 .filter(pod -> !SchedulingGate.isClosed(pod) && seenPods.add(pod.getMetadata().getUid())).findFirst(),
                 Optional::isPresent).orElseThrow();
     }

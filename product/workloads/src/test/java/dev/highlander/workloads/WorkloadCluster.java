@@ -191,7 +191,7 @@ final class WorkloadCluster implements AutoCloseable {
                         "default", true).withGuard(guard),
                 file, () -> clock.instant().plus(skew), time, new WorkloadListener() {});
         controllers.add(controller);
-        await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).until(controller::synced);
+        await().pollInterval(Duration.ofMillis(5)).until(controller::synced);
         return controller;
     }
 
@@ -270,12 +270,12 @@ final class WorkloadCluster implements AutoCloseable {
 
     private void awaitIdleControllers() {
         await("the controllers are idle").pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5))
-                .atMost(Duration.ofMinutes(1)).until(() -> IdleControllers.areIdle(controllers, client));
+                .until(() -> IdleControllers.areIdle(controllers, client));
     }
 
     /** Runs the kubelet until a condition holds. */
     void until(String what, BooleanSupplier condition) {
-        await(what).pollInSameThread().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1))
+        await(what).pollInSameThread().pollInterval(Duration.ofMillis(5))
                 .untilAsserted(() -> {
                     kubelet.sync();
                     assertThat(condition.getAsBoolean()).as(() -> kubelet + "\n"

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 /** The status that a node writes at its shutdown, from a version of the pod that is outdated. */
 class PodReportsTest {
     @AutoClose
-    private static final TestCluster cluster = TestCluster.start();
+    @SuppressWarnings("NullAway.Init")
+    private static TestCluster cluster;
 
     private final KubernetesClient client = cluster.client();
     private final ManualTime time = new ManualTime();
@@ -26,8 +27,10 @@ class PodReportsTest {
     private final Events events = new Events(client, "test", null, time.clock(), time);
     private final PodReports reports = new PodReports(client, events);
 
+    /** Not in the field's initializer, because PIT runs a class many times in one JVM. */
     @BeforeAll
-    static void createServiceAccount() {
+    static void startCluster() {
+        cluster = TestCluster.start();
         cluster.client()
                 .resource(new ServiceAccountBuilder().withNewMetadata().withName("default").endMetadata().build())
                 .create();

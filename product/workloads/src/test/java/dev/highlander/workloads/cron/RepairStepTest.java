@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.kinds.cron.Backfill;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
@@ -101,6 +102,20 @@ class RepairStepTest {
         model.jobs.remove(job);
         model.backfill("11:01", "11:01");
         model.end(model.admitted.getLast(), "Complete", "");
+        assertThat(CronRules.makeRoom(model.state())).isEmpty();
+
+        model.settle();
+        assertThat(CronRules.makeRoom(model.state())).isPresent();
+    }
+
+    @Test
+    void aFullQuotaCostsNeitherAnActiveJobNorOneWhoseResultIsNotSaved() {
+        RunHistory unsaved = model.history;
+        model.history = unsaved.with(new RunHistory.LastRun("other", model.now.toString(), ""));
+        assertThat(CronRules.makeRoom(model.state())).isEmpty();
+
+        model.history = unsaved;
+        model.end(job, "Complete", "");
         assertThat(CronRules.makeRoom(model.state())).isEmpty();
 
         model.settle();

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Optional;
@@ -27,6 +28,11 @@ class UnstartedPodsTest {
                         UNKNOWN),
                 Arguments.of("the node is silent", false, "phase: Pending", WAITING),
                 Arguments.of("the garbage collector has failed it", false, "phase: Failed", WAITING),
+                Arguments.of("the garbage collector has failed a pod that was not ready", false,
+                        "phase: Failed, conditions: [{type: ContainersReady, status: 'False', reason: ContainersNotReady},"
+                                + " {type: Ready, status: 'False', reason: PodFailed}]",
+                        WAITING),
+                Arguments.of("its last status is yet to come", false, "phase: Pending", UNKNOWN),
                 Arguments.of("the node cannot tell", false, "phase: Failed, reason: MayHaveStarted, " + BY_NODE,
                         WAITING),
                 Arguments.of("a kubelet has lost the container", false, "phase: Failed, " + BY_NODE,
@@ -56,6 +62,25 @@ class UnstartedPodsTest {
         pod.getMetadata().getAnnotations().clear();
         assertThat(UnstartedPods.includes(pod)).isFalse();
         assertThat(Attempts.includingUnreported(pod, Optional.empty())).hasSize(1);
+    }
+
+    /** The leader marks a pod before it deletes it, and the deletion may conflict. */
+    @Test
+    void aPodWithoutANodeMayStillStartUntilItIsDeleted() {
+        Pod pod = deletedPod("phase: Pending", WAITING);
+        pod.getSpec().setNodeName(null);
+        assertThat(UnstartedPods.includes(pod)).isTrue();
+
+        pod.getMetadata().setDeletionTimestamp(null);
+        assertThat(UnstartedPods.includes(pod)).isFalse();
+    }
+
+    /** Its Job does not count it, so it would hide the failure of another pod. */
+    @Test
+    void aPodThatIsWithdrawnWithoutAClaimIsLeftOut() {
+        Pod pod = deletedPod("phase: Failed, " + BY_NODE, WAITING);
+        pod.getMetadata().getAnnotations().put(StartClaim.FAILOVER, "one");
+        assertThat(UnstartedPods.includes(pod)).isFalse();
     }
 
     private static Pod deletedPod(String status, String main) {
