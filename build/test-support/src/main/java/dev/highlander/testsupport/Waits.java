@@ -9,7 +9,8 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for conditions. A bound only ends a test that has failed, so it is generous; plain {@code await()} has a minute. */
 public final class Waits {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** {@code scripts/mutations} shortens it, because most of its tests are meant to fail. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("highlander.test.wait-seconds", 60));
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(4);
 
     private Waits() {}
