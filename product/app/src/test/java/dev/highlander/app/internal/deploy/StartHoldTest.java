@@ -33,9 +33,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The hold of a node that has just started, beside real controllers. No pod is ever scheduled. */
+@Tag("integration")
 class StartHoldTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.start();
