@@ -9,10 +9,11 @@ time_failovers() { # COMMAND that takes a server and succeeds when all are ready
     await "all servers are ready" "$1" "$server"
     sleep $((15 + RANDOM % 10)) # past a restarted witness's first lease, and at any point between two heartbeats
     link "$server" down
-    lost=$EPOCHSECONDS
+    lost=$EPOCHREALTIME
     power_off "$server"
     await "the worker has left $server" runs_elsewhere "$server"
-    times+=($(($(tail -n 1 "$effects/worker.log" | cut -d ' ' -f 1) - lost)))
+    # The log's lines have whole seconds, and the file's time is that of its last line.
+    times+=("$(date -r "$effects/worker.log" +%s.%N | awk -v lost="$lost" '{ printf "%.1f", $1 - lost }')")
     say "failover: ${times[-1]} s, at a load of $(cut -d ' ' -f 1 /proc/loadavg)"
     link "$server" up
     boot_server "$server"

@@ -20,22 +20,24 @@ note() { echo "$*" >>"$work/evidence"; }
 # The checker is told of each program what this file says.
 random_config() { # RELEASE
   local run='user: www-data, parameters: {ORDER: none}' worker='user: www-data, restartPolicy: Always'
+  local failover="failover: true${lease_seconds:+", guard: {leaseDuration: ${lease_seconds}s}"}"
   cat <<END
 storageType: memory
 workloads:
   processes:
-    - {name: roaming, command: [/srv/shop/recorder, roaming, "$1"], $worker, failover: true}
-    - {name: preferring, command: [/srv/shop/recorder, preferring, "$1"], $worker, failover: true, server: two}
+    - {name: roaming, command: [/srv/shop/recorder, roaming, "$1"], $worker, $failover}
+    - {name: preferring, command: [/srv/shop/recorder, preferring, "$1"], $worker, $failover, server: two}
     - {name: tied, command: [/srv/shop/recorder, tied, "$1"], $worker, server: three}
   cronJobs:
-    - {name: once, schedule: "@every 20s", command: [/srv/shop/recorder, once, "$1", "3"], $run, failover: true}
-    - {name: retried, schedule: "@every 60s", command: [/srv/shop/recorder, retried, "$1", "2"], $run, failover: true, backoffLimit: 1}
+    - {name: once, schedule: "@every 20s", command: [/srv/shop/recorder, once, "$1", "3"], $run, $failover}
+    - {name: retried, schedule: "@every 60s", command: [/srv/shop/recorder, retried, "$1", "2"], $run, $failover, backoffLimit: 1}
     - {name: local, schedule: "@every 20s", command: [/srv/shop/recorder, local, "$1", "1"], $run, server: two}
     - {name: slow, schedule: "@every 30s", command: [/srv/shop/recorder, slow, "$1", "12"], $run, server: one, backoffLimit: 1}
 END
 }
 
 note_programs() {
+  [ -z "$lease_seconds" ] || note "lease $lease_seconds"
   note 'worker roaming failover'
   note 'worker preferring failover'
   note 'worker tied tied'

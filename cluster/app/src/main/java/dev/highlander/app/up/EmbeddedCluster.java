@@ -15,6 +15,7 @@ import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.internal.store.LossRecord;
 import dev.highlander.app.internal.store.LostChanges;
+import dev.highlander.app.internal.server.ComponentLeases;
 import dev.highlander.app.lifecycle.Aside;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.node.AllNodes;
@@ -276,7 +277,7 @@ final class EmbeddedCluster implements AutoCloseable {
                 health.addPart(name);
             }
             closing.add(name, shared
-                    ? ElectedPart.start(name, id, client,
+                    ? ElectedPart.start(name, ComponentLeases.ttl(name, System.getenv()), id, client,
                             headers -> clients.client(component("system:" + name), headers),
                             part, time, clock, LOG::info)
                     : part.apply(client));

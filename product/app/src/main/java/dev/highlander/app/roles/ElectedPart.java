@@ -1,6 +1,7 @@
 package dev.highlander.app.roles;
 
 import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.OwnedTask;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
@@ -9,6 +10,7 @@ import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -37,15 +39,16 @@ public final class ElectedPart implements AutoCloseable {
      * Joins the election.
      *
      * @param lease for example {@code kube-scheduler}
+     * @param ttl how long a standby waits after the leader's crash
      * @param id this candidate's identity
      * @param client the cluster's client; the caller closes it
      * @param part starts the component with a fenced client, and returns a handle that stops it
      * @param announce receives a line when this process gains or loses leadership
      */
-    static ElectedPart start(String lease, String id, KubernetesClient client,
+    static ElectedPart start(String lease, Duration ttl, String id, KubernetesClient client,
             Function<KubernetesClient, AutoCloseable> part, TimeSource time, InstantSource clock,
             Consumer<String> announce) {
-        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock,
+        return start(lease, ttl, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock,
                 announce);
     }
 
@@ -57,9 +60,16 @@ public final class ElectedPart implements AutoCloseable {
     public static ElectedPart start(String lease, String id, KubernetesClient client,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
             TimeSource time, InstantSource clock, Consumer<String> announce) {
+        return start(lease, ElectorConfig.DEFAULT_TTL, id, client, connector, part, time, clock, announce);
+    }
+
+    /** The same with another TTL than the default. */
+    public static ElectedPart start(String lease, Duration ttl, String id, KubernetesClient client,
+            Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
+            TimeSource time, InstantSource clock, Consumer<String> announce) {
         LeaseManager leases = LeaseManager
                 .over(new KubernetesLeaseStore(client, KubernetesLeaseOptions.in(NAMESPACE), time, clock), time)
-                .as(id).open();
+                .as(id).with(election -> election.ttl(ttl)).open();
         return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), announce);
     }
 

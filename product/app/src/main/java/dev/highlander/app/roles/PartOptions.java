@@ -2,6 +2,7 @@ package dev.highlander.app.roles;
 
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Version;
+import dev.highlander.app.internal.server.ComponentLeases;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -13,6 +14,7 @@ import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,6 +76,7 @@ public final class PartOptions {
             throws IOException, InterruptedException {
         String name = name();
         Config config = connection.config();
+        Duration ttl = ComponentLeases.ttl(lease, System.getenv());
         return Foreground.run(stop -> {
             InstantSource clock = InstantSource.system();
             try (Closing closing = new Closing()) {
@@ -84,9 +87,9 @@ public final class PartOptions {
                 Function<KubernetesClient, AutoCloseable> starter = acting -> part.start(acting, time, clock);
                 Consumer<String> said = line -> output.leadership(clock.instant(), line);
                 closing.add(lease, redis.isPresent()
-                        ? ElectedPart.startOn(LeaseManager.over(RedisLeaseStore.open(redis.get(), time), time), lease,
+                        ? ElectedPart.startOn(LeaseManager.over(RedisLeaseStore.open(redis.get(), time), time).with(election -> election.ttl(ttl)), lease,
                                 name, client, starter, time, said)
-                        : ElectedPart.start(lease, name, client, starter, time, clock, said));
+                        : ElectedPart.start(lease, ttl, name, client, starter, time, clock, said));
                 stop.await();
                 output.line("stopping");
             }

@@ -50,7 +50,7 @@ class ElectedPartTest {
     }
 
     private ElectedPart candidate(String id) {
-        return ElectedPart.start("kube-scheduler", id, client, this::keepClient, time, InstantSource.system(),
+        return ElectedPart.start("kube-scheduler", Duration.ofSeconds(12), id, client, this::keepClient, time, InstantSource.system(),
                 announced::add);
     }
 
@@ -68,6 +68,16 @@ class ElectedPartTest {
         }
         assertThat(announced).startsWith("a acts as kube-scheduler with epoch 1", "a acts as kube-scheduler no more",
                 "b acts as kube-scheduler with epoch 2");
+    }
+
+    @Test
+    void theLeaseHasTheGivenTtl() {
+        try (ElectedPart _ = candidate("a")) {
+            await().atMost(BOUND).until(() -> announced.size() == 1);
+
+            assertThat(client.leases().inNamespace(ElectedPart.NAMESPACE).withName("kube-scheduler").require().getSpec()
+                    .getLeaseDurationSeconds()).isEqualTo(12);
+        }
     }
 
     @Test

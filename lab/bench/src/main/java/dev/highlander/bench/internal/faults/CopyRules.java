@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A program never has two copies, and none is stopped without a cause that the manual names. */
 final class CopyRules {
-    /** A lease lasts 15 seconds, so a fault can stop a program that much later. The rest allows for a busy machine. */
-    private static final double AFTER_FAULT = 20;
-    /** Until a server that has returned is a witness again, a second fault overlaps the first. */
-    private static final double RECOVERY = 40;
+    /** A fault can stop a program one lease later. This much more allows for a busy machine. */
+    private static final double AFTER_LEASE = 5;
+    /** A server that has returned is a witness again after this and one lease. Until then, a second fault overlaps the first. */
+    private static final double RECOVERY = 25;
+    /** A shorter lease may expire before the keeper has replaced the agent process. */
+    private static final double OUTLASTS_KEEPER = 10;
     /** An order waits while there is no leader or no database. */
     private static final double AFTER_ORDER = 150;
     /** A copy records its life once a second, so it may have lived this much longer than it says. */
@@ -69,14 +71,19 @@ final class CopyRules {
                 return fault.kind();
             }
         }
-        if (program.failsOver() && wasCutOff(copy, earliest - AFTER_FAULT, latest)) {
+        double leaseBegin = earliest - evidence.lease - AFTER_LEASE;
+        if (program.failsOver() && serverHad("cut", copy, leaseBegin, latest)) {
             return "cut";
+        }
+        if (program.failsOver() && evidence.lease < OUTLASTS_KEEPER
+                && serverHad("freeze_agent", copy, leaseBegin, latest)) {
+            return "freeze_agent";
         }
         String order = program.isWorker() ? useOrder(copy, earliest - AFTER_ORDER, latest) : null;
         if (order != null) {
             return order;
         }
-        return program.failsOver() && faultsOverlapped(earliest - AFTER_FAULT, latest) ? "overlapping faults" : null;
+        return program.failsOver() && faultsOverlapped(leaseBegin, latest) ? "overlapping faults" : null;
     }
 
     /** A frozen copy records nothing, so it may have been stopped at any time until its thaw. */
@@ -91,9 +98,9 @@ final class CopyRules {
         return latest;
     }
 
-    private boolean wasCutOff(Copy copy, double from, double to) {
+    private boolean serverHad(String kind, Copy copy, double from, double to) {
         return evidence.faults.stream().anyMatch(
-                fault -> fault.kind().equals("cut") && fault.target().equals(copy.server()) && fault.touches(from, to));
+                fault -> fault.kind().equals(kind) && fault.target().equals(copy.server()) && fault.touches(from, to));
     }
 
     private @Nullable String useOrder(Copy copy, double from, double to) {
@@ -118,7 +125,7 @@ final class CopyRules {
         for (Action fault : faults) {
             for (Action other : faults) {
                 if (!fault.equals(other) && fault.touches(from, to)
-                        && other.touches(Math.max(fault.begin(), from) - RECOVERY, Math.min(fault.end(), to))) {
+                        && other.touches(Math.max(fault.begin(), from) - RECOVERY - evidence.lease, Math.min(fault.end(), to))) {
                     return true;
                 }
             }

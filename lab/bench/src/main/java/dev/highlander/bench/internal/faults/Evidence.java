@@ -12,6 +12,7 @@ import java.util.Map;
  * What one random fault test has left. Each line of its file is one of these, and times are seconds since 1970:
  *
  * <pre>
+ * lease SECONDS                       of the leaders and the programs; 15 without this line
  * worker NAME failover|tied
  * job NAME failover|tied PERIOD BACKOFF_LIMIT
  * began TIME                          the first action
@@ -56,6 +57,7 @@ final class Evidence {
     final List<Statement> health = new ArrayList<>();
     final List<Statement> placements = new ArrayList<>();
     private final Map<String, Copy> copies = new LinkedHashMap<>();
+    double lease = 15;
     double began;
     double settled;
     double ended;
@@ -96,6 +98,7 @@ final class Evidence {
 
     private void add(String[] words) {
         switch (words[0]) {
+            case "lease" -> lease = Double.parseDouble(words[1]);
             case "worker" -> programs.add(new Program(words[1], words[2].equals("failover"), 0, 0));
             case "job" -> programs.add(new Program(words[1], words[2].equals("failover"), Long.parseLong(words[3]),
                     Integer.parseInt(words[4])));
