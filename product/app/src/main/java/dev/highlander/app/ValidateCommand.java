@@ -1,5 +1,6 @@
 package dev.highlander.app;
 
+import dev.highlander.app.internal.limits.ProgramLimitOptions;
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.cron.internal.TimeZones;
@@ -62,6 +63,9 @@ final class ValidateCommand implements Runnable {
     @Mixin
     ConfigOptions options = new ConfigOptions();
 
+    @Mixin
+    ProgramLimitOptions limits = new ProgramLimitOptions();
+
     @Spec
     CommandSpec spec;
 
@@ -81,6 +85,7 @@ final class ValidateCommand implements Runnable {
                     ? loadAlone(installed)
                     : loadWith(with, String.valueOf(installed.getFileName()));
             loaded.warnings().forEach(spec.commandLine().getErr()::println);
+            limits.warnings(loaded.config().workloads()).forEach(spec.commandLine().getErr()::println);
             loaded.truncation().map(Truncation::problem)
                     .filter(sign -> sign.path().isEmpty() && !loaded.config().workloadsComplete())
                     .ifPresent(sign -> spec.commandLine().getErr().println(Problem.warning(sign.at(), "",
@@ -127,6 +132,7 @@ final class ValidateCommand implements Runnable {
             throw Configuration.error(file.toString(), problems.list());
         }
         problems.list().forEach(spec.commandLine().getErr()::println);
+        limits.warnings(summary.workloads()).forEach(spec.commandLine().getErr()::println);
         spec.commandLine().getOut().println(file
                 + (summary.checked().isEmpty()
                         ? " has no workload or ShardConfig"

@@ -3,6 +3,8 @@ package dev.highlander.app.node;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.internal.LogRetention;
 import dev.highlander.controlplane.node.runtime.AddressRange;
+import dev.highlander.reconcile.internal.ProgramLimits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,8 +34,13 @@ public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, L
 
     /** The equivalent arguments of {@code highlander node}. */
     public List<String> arguments() {
-        String name = kind.name().toLowerCase(Locale.ROOT);
-        return podRange.map(range -> List.of("--runtime", name, PodRangeOption.NAME, range.toString()))
-                .orElse(List.of("--runtime", name));
+        List<String> arguments = new ArrayList<>(List.of("--runtime", kind.name().toLowerCase(Locale.ROOT)));
+        podRange.ifPresent(range -> arguments.addAll(List.of(PodRangeOption.NAME, range.toString())));
+        ProgramLimits limits = host.limits();
+        if (!limits.equals(ProgramLimits.DEFAULT)) {
+            arguments.addAll(List.of(ProgramLimits.PROGRAMS_OPTION, Integer.toString(limits.programs()),
+                    ProgramLimits.FAILOVER_OPTION, Integer.toString(limits.failover())));
+        }
+        return List.copyOf(arguments);
     }
 }

@@ -4,6 +4,7 @@ import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
 import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.limits.ProgramLimitOptions;
 import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
@@ -24,6 +25,7 @@ import dev.highlander.controlplane.controllers.volume.LocalVolumes;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
 import dev.highlander.controlplane.node.ShutdownGrace;
+import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.network.ServiceNetwork;
 import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
@@ -95,6 +97,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Mixin
     PodRangeOption podRange = new PodRangeOption();
 
+    @Mixin
+    ProgramLimitOptions limits = new ProgramLimitOptions();
+
     @Spec
     CommandSpec spec;
 
@@ -108,7 +113,9 @@ public final class NodeCommand implements Callable<Integer> {
         Config config = connection.config();
         ShutdownGrace grace = grace();
         Thresholds thresholds = thresholds();
-        RuntimeChoice choice = podRange.choose(runtime, serviceRange.range());
+        RuntimeChoice requested = podRange.choose(runtime, serviceRange.range());
+        RuntimeChoice choice = new RuntimeChoice(requested.kind(), requested.podRange(), requested.logs(),
+                HostOptions.within(limits.limits()));
         Output output = new Output(spec.commandLine().getOut());
         return Foreground.run(stop -> {
             InstantSource clock = InstantSource.system();

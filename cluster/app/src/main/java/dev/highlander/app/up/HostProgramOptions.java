@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.limits.ProgramLimitOptions;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.resources.config.LoadedConfig;
@@ -10,15 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options by which host programs share the variables and the output of {@code up}, as in an app's container. */
+/** The options that limit host programs, and by which they share the variables and the output of {@code up}, as in an app's container. */
 final class HostProgramOptions implements AutoCloseable {
     @Option(names = "--inherit-env", description = "Host programs get the variables of this process, such as PATH, except those that Highlander itself reads.")
     boolean inheritEnv;
 
     @Option(names = "--print-output", description = "Also print each line of a host program, after its name, for \"docker logs\" or the journal.")
     boolean printOutput;
+
+    @Mixin
+    ProgramLimitOptions limits = new ProgramLimitOptions();
 
     private InheritedVariables variables = new InheritedVariables(Map.of(), false);
     private @Nullable PrintedOutput printed;
@@ -46,7 +51,7 @@ final class HostProgramOptions implements AutoCloseable {
             printer = Optional.of(printed::printLine);
         }
         return new RuntimeChoice(runtime.kind(), runtime.podRange(), runtime.logs(),
-                new HostOptions(variables::get, printer));
+                new HostOptions(variables::get, printer, limits.limits()));
     }
 
     /** Where {@code up} prints its own messages. */

@@ -241,7 +241,15 @@ final class NodeStatusReporter {
     private Map<String, Quantity> with(@Nullable Map<String, Quantity> before) {
         Map<String, Quantity> all = new TreeMap<>(before == null ? Map.of() : before);
         all.putAll(capacity);
+        if (runtime.runsHostPrograms()) {
+            runtime.programLimits().asResources().forEach((name, limit) -> all.put(name, canonical(limit)));
+        }
         return all;
+    }
+
+    /** The API server stores 1000 as {@code 1k}, and any other spelling would count as a change of the status. */
+    private static Quantity canonical(int amount) {
+        return amount % 1000 == 0 ? new Quantity(amount / 1000 + "k") : new Quantity(Integer.toString(amount));
     }
 
     private NodeCondition condition(List<NodeCondition> before, String type, boolean holds, String reason,

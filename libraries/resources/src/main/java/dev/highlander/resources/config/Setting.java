@@ -114,7 +114,7 @@ public enum Setting {
     LOG_LEVEL("", "HIGHLANDER_LOG_LEVEL", "--log-level", "warn"),
     /** {@code text} or {@code json}. */
     LOG_FORMAT("", "HIGHLANDER_LOG_FORMAT", "", "text"),
-    /** The TTL of the leader's lease; seconds or a duration. With {@code raft} the default is 1. */
+    /** The TTL of the leader's lease; seconds or a duration. Below 15 s, it also shortens the leases of the embedded scheduler and controller manager, to no less than 5 s. With {@code raft} the default is 1. */
     LEADER_LOCK_TTL("", "HIGHLANDER_LEADER_LOCK_TTL", "", "15"),
     /** How often the leader renews; seconds or a duration. At most a third of the TTL. */
     LEADER_RENEW_INTERVAL("", "HIGHLANDER_LEADER_RENEW_INTERVAL", "", "5"),

@@ -62,6 +62,12 @@ public final class ServersCommand extends ConsoleCommand {
                 }
             }
             out().flush();
+            for (JsonNode server : servers) {
+                String problem = server.path("capacityProblem").asText();
+                if (!problem.isEmpty()) {
+                    err().println("warning: if server " + server.path("name").asText() + " is lost, " + problem);
+                }
+            }
             if (servers.size() > 1) {
                 // Scripts read the table from standard output.
                 err().println(wait ? StopBlockers.NONE : blockers.verdict());

@@ -2,7 +2,7 @@ package dev.highlander.app.roles;
 
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Version;
-import dev.highlander.app.internal.server.ComponentLeases;
+import dev.highlander.app.internal.election.ComponentLeases;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;

@@ -46,9 +46,16 @@ public interface ServerControl {
      * @param drainRequested true from {@link #drain} until {@link #resume}, also while it is down
      * @param clockOffsetMillis how far its clock is ahead of this console's; empty if that is unknown
      * @param startProblem why it cannot start programs although it is alive; empty if it can
+     * @param capacityProblem why the other servers could not take all its workers; empty if they could
      */
     record Server(String name, boolean self, State state, boolean drainRequested, String version,
-            Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem) {
+            Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem, String capacityProblem) {
+
+        /** A server whose workers the others could take. */
+        public Server(String name, boolean self, State state, boolean drainRequested, String version,
+                Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem) {
+            this(name, self, state, drainRequested, version, clockOffsetMillis, programs, startProblem, "");
+        }
 
         /** A server that can start programs. */
         public Server(String name, boolean self, State state, boolean drainRequested, String version,

@@ -19,6 +19,7 @@ const COLUMNS = [
 
 function programs(server) {
   const lines = server.programs.map((p) => program(p, server));
+  if (server.capacityProblem) lines.unshift(h('div', {}, `If it is lost, ${server.capacityProblem}`));
   if (server.startProblem) lines.unshift(h('div', {}, `Cannot start programs: ${server.startProblem}`));
   return lines.length ? lines : '–';
 }

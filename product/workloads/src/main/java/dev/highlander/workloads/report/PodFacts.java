@@ -2,6 +2,7 @@ package dev.highlander.workloads.report;
 
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.ProgramLimits;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
@@ -267,6 +268,9 @@ public record PodFacts(Pod pod) {
     }
 
     private String explain(String schedulerMessage) {
+        if (schedulerMessage.contains(ProgramLimits.TOO_MANY)) {
+            return schedulerMessage; // a server matches, so the hints below would mislead
+        }
         String server = HostProgram.isIn(pod.getSpec())
                 ? pod.getSpec().getNodeSelector().get("kubernetes.io/hostname")
                 : null;

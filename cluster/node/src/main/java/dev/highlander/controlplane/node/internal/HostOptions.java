@@ -1,16 +1,22 @@
 package dev.highlander.controlplane.node.internal;
 
+import dev.highlander.reconcile.internal.ProgramLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What host programs share with the node's process.
+ * What host programs share with the node's process, and how many it runs.
  *
  * @param inherited the variables that they inherit, read at each launch
  * @param printer gets each line of their output, after the workload's name; it must not block
  */
-public record HostOptions(Supplier<Map<String, String>> inherited, Optional<Consumer<String>> printer) {
-    public static final HostOptions NONE = new HostOptions(Map::of, Optional.empty());
+public record HostOptions(Supplier<Map<String, String>> inherited, Optional<Consumer<String>> printer, ProgramLimits limits) {
+    public static final HostOptions NONE = within(ProgramLimits.DEFAULT);
+
+    /** For programs that share nothing. */
+    public static HostOptions within(ProgramLimits limits) {
+        return new HostOptions(Map::of, Optional.empty(), limits);
+    }
 }

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime;
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.reconcile.internal.ProgramLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -37,6 +38,11 @@ public interface ContainerRuntime extends AutoCloseable {
     /** Whether it can run a container as a plain process of this machine. */
     default boolean runsHostPrograms() {
         return false;
+    }
+
+    /** How many host programs it takes, if it runs any. The result's type is no API. */
+    default ProgramLimits programLimits() {
+        return ProgramLimits.DEFAULT;
     }
 
     /** Whether one process runs the agents of all host programs with {@code failover}. */

@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.scheduler.model;
 
+import dev.highlander.reconcile.internal.PodSlots;
+import dev.highlander.reconcile.internal.ProgramCount;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -17,6 +19,7 @@ public final class NodeState {
     private @Nullable NodeFacts facts;
     private final Map<String, PodFacts> pods = new LinkedHashMap<>();
     private final Map<HostPort, Integer> ports = new HashMap<>();
+    private final PodSlots slots = new PodSlots();
     private Resources requested = Resources.NONE;
     // These fields are read for hundreds of nodes per pod, so they are copied here to avoid CPU cache misses.
     private long assumedMilliCpu;
@@ -25,8 +28,6 @@ public final class NodeState {
     private long requestedMemory;
     private long allocatableMilliCpu;
     private long allocatableMemory;
-    private long allocatablePods;
-    private int podCount;
     private boolean restricted;
     private @Nullable String host;
     private @Nullable String zone;
@@ -93,7 +94,12 @@ public final class NodeState {
 
     /** Whether the node has reached its pod limit. */
     public boolean isFull() {
-        return podCount >= allocatablePods;
+        return exceededLimit(ProgramCount.NONE) != null;
+    }
+
+    /** The limit that keeps out a pod with this host program, or with none; null if there is room. The parameter's type is no API. */
+    public @Nullable String exceededLimit(ProgramCount pod) {
+        return slots.refusal(pod);
     }
 
     /** Whether it is cordoned or has a taint. */
@@ -112,7 +118,7 @@ public final class NodeState {
     }
 
     public int podCount() {
-        return podCount;
+        return slots.pods();
     }
 
     /** A live view of the node's pods. */
@@ -147,7 +153,7 @@ public final class NodeState {
         if (now != null) {
             allocatableMilliCpu = now.allocatable().milliCpu();
             allocatableMemory = now.allocatable().memory();
-            allocatablePods = now.pods();
+            slots.setLimits(now.pods(), now.allocatable()::extended);
             restricted = now.cordoned() || !now.taints().isEmpty();
         }
     }
@@ -163,7 +169,7 @@ public final class NodeState {
             throw new IllegalStateException(
                     "pod " + pod.name() + " uid=" + pod.uid() + " is on node " + name + " already");
         }
-        podCount++;
+        slots.add(ProgramCount.of(pod.demands().nodeSelector(), pod.labels()));
         requested(requested.plus(pod.demands().requests()));
         assumedMilliCpu += pod.demands().assumed().milliCpu();
         assumedMemory += pod.demands().assumed().memory();
@@ -175,7 +181,7 @@ public final class NodeState {
         if (pod == null) {
             throw new IllegalStateException("pod uid=" + uid + " is not on node " + name);
         }
-        podCount--;
+        slots.remove(ProgramCount.of(pod.demands().nodeSelector(), pod.labels()));
         requested(requested.minus(pod.demands().requests()));
         assumedMilliCpu -= pod.demands().assumed().milliCpu();
         assumedMemory -= pod.demands().assumed().memory();

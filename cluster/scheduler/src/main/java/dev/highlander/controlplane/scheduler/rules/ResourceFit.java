@@ -4,6 +4,7 @@ import dev.highlander.controlplane.scheduler.model.Cluster;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.Resources;
+import dev.highlander.reconcile.internal.ProgramCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,11 @@ final class ResourceFit implements Filter {
     @Override
     public Test prepare(PodFacts pod, Cluster cluster) {
         Resources wanted = pod.demands().requests();
-        return node -> fits(wanted, node) ? null : refusal(wanted, node);
+        ProgramCount program = ProgramCount.of(pod.demands().nodeSelector(), pod.labels());
+        return node -> {
+            String limit = node.exceededLimit(program);
+            return limit == null && fits(wanted, node) ? null : refusal(wanted, limit, node);
+        };
     }
 
     @Override
@@ -28,7 +33,7 @@ final class ResourceFit implements Filter {
 
     /** The allocation-free fast path. A zero request fits even on an overcommitted node. */
     private static boolean fits(Resources wanted, NodeState node) {
-        return !node.isFull() && fits(wanted.milliCpu(), node.allocatableMilliCpu(), node.requestedMilliCpu())
+        return fits(wanted.milliCpu(), node.allocatableMilliCpu(), node.requestedMilliCpu())
                 && fits(wanted.memory(), node.allocatableMemory(), node.requestedMemory())
                 && ((wanted.ephemeralStorage() == 0 && wanted.extended().isEmpty())
                         || othersFit(wanted, node.facts().allocatable(), node.requested()));
@@ -47,12 +52,12 @@ final class ResourceFit implements Filter {
         return wanted == 0 || wanted <= offered - taken;
     }
 
-    private static @Nullable Refusal refusal(Resources wanted, NodeState node) {
+    private static @Nullable Refusal refusal(Resources wanted, @Nullable String limit, NodeState node) {
         Resources offered = node.facts().allocatable();
         Resources taken = node.requested();
         Shortage shortage = new Shortage();
-        if (node.isFull()) {
-            shortage.add("Too many pods", node.facts().pods() > 0);
+        if (limit != null) {
+            shortage.add(limit, node.facts().pods() > 0);
         }
         shortage.check("cpu", wanted.milliCpu(), offered.milliCpu(), taken.milliCpu());
         shortage.check("memory", wanted.memory(), offered.memory(), taken.memory());

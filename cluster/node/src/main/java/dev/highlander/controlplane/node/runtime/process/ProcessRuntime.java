@@ -23,6 +23,7 @@ import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
 import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.reconcile.internal.ProgramLimits;
 import dev.highlander.reconcile.internal.SharedAgent;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,6 +72,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final AttemptWatch watch;
     private final LogArchive archive;
     private final Launcher launcher;
+    private final ProgramLimits programLimits;
     private final CommandResolver commands;
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
@@ -89,6 +91,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
                 archive::grew, host.printer());
+        this.programLimits = host.limits();
         this.launcher = new Launcher(machine, new LaunchResolver(machine, host.inherited()), directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
@@ -181,6 +184,11 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public boolean runsHostPrograms() {
         return true;
+    }
+
+    @Override
+    public ProgramLimits programLimits() {
+        return programLimits;
     }
 
     @Override

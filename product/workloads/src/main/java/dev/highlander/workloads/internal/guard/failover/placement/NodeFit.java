@@ -2,6 +2,8 @@ package dev.highlander.workloads.internal.guard.failover.placement;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.PodSlots;
+import dev.highlander.reconcile.internal.ProgramCount;
 import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.select.LabelQuery;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
@@ -41,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * anti-affinity to pods on other nodes.
  */
 public final class NodeFit {
-    private static final List<String> RESOURCES = List.of("cpu", "memory", "pods");
+    private static final List<String> RESOURCES = List.of("cpu", "memory");
     private static final String INTEGER = "-?[0-9]{1,18}";
 
     private NodeFit() {}
@@ -130,7 +132,7 @@ public final class NodeFit {
                 return false;
             }
         }
-        return true;
+        return PodSlots.of(node, others).refusal(ProgramCount.of(pod)) == null;
     }
 
     private static BigDecimal reserved(Pod pod, String resource) {

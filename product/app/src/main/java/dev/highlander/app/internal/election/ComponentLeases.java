@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.server;
+package dev.highlander.app.internal.election;
 
 import dev.highlander.app.UserError;
 import dev.highlander.ownership.ElectorConfig;

@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.server;
+package dev.highlander.app.internal.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
