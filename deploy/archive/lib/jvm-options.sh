@@ -13,8 +13,27 @@ heap() {
   mib=$((kib / 8192))
   [ $mib -ge 320 ] || mib=320
   [ $mib -le 3072 ] || mib=3072
+  [ "${1:-}" != up ] || fit_programs "$@"
 }
-[ -n "${HIGHLANDER_HEAP:-}" ] || heap
+
+# Raises the maximum heap to about twice what up keeps at its limits of host programs, but not above half the memory.
+# The defaults are those of ProgramLimits.
+fit_programs() {
+  programs=1000 failover=300 previous=
+  for word; do
+    case $previous in --max-programs | --max-failover-programs) word=$previous=$word ;; esac
+    previous=$word
+    case ${word#*=} in '' | 0* | *[!0-9]* | ???????*) continue ;; esac # up itself refuses a bad number
+    case $word in
+      --max-programs=*) programs=${word#*=} ;;
+      --max-failover-programs=*) failover=${word#*=} ;;
+    esac
+  done
+  wanted=$((128 + programs / 5 + failover * 2))
+  [ $wanted -le $((kib / 2048)) ] || wanted=$((kib / 2048))
+  [ $mib -ge $wanted ] || mib=$wanted
+}
+[ -n "${HIGHLANDER_HEAP:-}" ] || heap "$@"
 
 # A small young generation keeps pauses at a few milliseconds. Objects are promoted after two collections, because
 # those of a request in flight may survive one.

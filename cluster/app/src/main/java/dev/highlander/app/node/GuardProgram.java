@@ -10,6 +10,7 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.gate.GateTools;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.internal.rollout.Adoption;
+import dev.highlander.reconcile.internal.ProgramLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,12 +30,15 @@ import org.jspecify.annotations.Nullable;
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
     /**
-     * The process for all of a server's agents lives long, and its heap has room for more than a node's limit of pods.
+     * The process for all of a server's agents lives long. Each young collection scans the threads of all agents, so
+     * the young generation grows with the old one, which makes those collections rarer.
      * Like the server, it runs without C2 and so without the CPU's AES instructions; ChaCha20 then costs a fifth of AES-GCM.
      */
-    private static final String SHARED = "-Xms16m -Xmx512m -Xmn8m -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1"
+    private static final String SHARED = "-Xms16m -XX:NewSize=8m -XX:MaxNewSize=64m -XX:NewRatio=4"
+            + " -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1"
             + " -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256";
     private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
+    private static final int BASE_HEAP_MIB = 192;
     private static final int HTTPS_PORT = 443;
     private static final Pattern NEEDED = Pattern
             .compile("highlander-guard|highlander-ownership-core|jackson-core|slf4j-api");
@@ -47,7 +51,7 @@ final class GuardProgram {
      * @param apiServer where agents reach it directly. Its Service is forwarded by one node's process for the whole machine, so freezing that would stop
      *     the guarded programs of every node.
      */
-    static void install(Path nodeDirectory, Optional<URI> apiServer) throws IOException {
+    static void install(Path nodeDirectory, Optional<URI> apiServer, ProgramLimits limits) throws IOException {
         String direct = apiServer.map(server -> " KUBERNETES_SERVICE_HOST="
                 + GateTools.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
                 + (server.getPort() < 0 ? HTTPS_PORT : server.getPort())).orElse("");
@@ -79,7 +83,8 @@ final class GuardProgram {
                 classPath(entry -> Files.isDirectory(entry)
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
                 PodAgent.class.getName(), direct, GateTools.quote(gate.toString()),
-                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache(), SHARED, buildTime());
+                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache(), sharedOptions(limits),
+                buildTime());
         String problem = installGate(gate);
         if (problem != null) {
             script = "#!/bin/sh\necho " + GateTools.quote(problem) + " >&2\nexit 1\n";
@@ -87,6 +92,11 @@ final class GuardProgram {
         Path next = Files.writeString(folder.resolve("next"), script);
         Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
                 folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** An agent keeps less than 0.5 MiB of the heap. */
+    private static String sharedOptions(ProgramLimits limits) {
+        return SHARED + " -Xmx" + (BASE_HEAP_MIB + limits.failoverPlaces()) + "m";
     }
 
     /** Copies the gate, or links to the installation's where nothing may be executed. Returns why there is none, or null. */

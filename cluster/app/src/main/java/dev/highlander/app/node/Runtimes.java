@@ -151,7 +151,7 @@ public final class Runtimes {
             throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
         SpawnHelper.pin();
-        GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()));
+        GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()), host.limits());
         return ProcessRuntime.open(directory, clock, podRange, dataDirectory(), host);
     }
 

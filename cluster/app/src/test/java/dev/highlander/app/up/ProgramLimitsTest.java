@@ -24,13 +24,14 @@ class ProgramLimitsTest {
 
     @Test
     void aWorkerPastTheLimitWaitsAndNamesItWhileAJobRuns() throws IOException {
-        Path config = config("""
-                workloads:
-                  processes:
-                    - {name: worker, copies: 3, workingDir: FOLDER, command: [sh, -c, 'echo >>started; exec sleep 7131']}
-                  cronJobs:
-                    - {name: job, schedule: '@manual', command: ['true']}
-                """);
+        Path config = config(
+                """
+                        workloads:
+                          processes:
+                            - {name: worker, copies: 3, workingDir: FOLDER, command: [sh, -c, 'echo >>started; exec sleep 7131']}
+                          cronJobs:
+                            - {name: job, schedule: '@manual', command: ['true']}
+                        """);
         try (ChildUp up = ChildUp.start(folder.resolve("log"), Map.of(), List.of(), "--config", config.toString(),
                 "--data-dir", folder.resolve("data").toString(), "--max-programs", "2").awaitAnnounced()) {
             await().untilAsserted(() -> assertThat(up.json("api/workloads").toString()).contains(LIMIT));
@@ -58,7 +59,8 @@ class ProgramLimitsTest {
 
         Printed past = RunningWorld.command("validate", file, "--max-programs", "2");
         assertThat(past.code()).as(past.err()).isZero();
-        assertThat(past.err()).contains("server one may get 4 programs at once, 3 of them workers").containsOnlyOnce(LIMIT);
+        assertThat(past.err()).contains("server one may get 4 programs at once, 3 of them workers")
+                .containsOnlyOnce(LIMIT);
         assertThat(RunningWorld.command("validate", file, "--max-programs", "3").err()).doesNotContain("Too many");
         assertThat(RunningWorld.command("validate", file, "--max-failover-programs", "0").err())
                 .contains("--max-failover-programs 0: expected 1 to 100000");

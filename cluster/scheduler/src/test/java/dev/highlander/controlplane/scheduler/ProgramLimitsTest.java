@@ -88,7 +88,8 @@ class ProgramLimitsTest {
 
     private void server(ProgramLimits limits) {
         world.node("a", SERVER.andThen(node -> limits.asResources().forEach(
-                (name, limit) -> node.editStatus().addToAllocatable(name, new Quantity(limit.toString())).endStatus())));
+                (name, limit) -> node.editStatus().addToAllocatable(name, new Quantity(limit.toString()))
+                        .endStatus())));
     }
 
     private long placed(int count, Consumer<PodBuilder> kind) {

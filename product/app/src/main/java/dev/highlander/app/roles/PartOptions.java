@@ -87,7 +87,10 @@ public final class PartOptions {
                 Function<KubernetesClient, AutoCloseable> starter = acting -> part.start(acting, time, clock);
                 Consumer<String> said = line -> output.leadership(clock.instant(), line);
                 closing.add(lease, redis.isPresent()
-                        ? ElectedPart.startOn(LeaseManager.over(RedisLeaseStore.open(redis.get(), time), time).with(election -> election.ttl(ttl)), lease,
+                        ? ElectedPart.startOn(
+                                LeaseManager.over(RedisLeaseStore.open(redis.get(), time), time)
+                                        .with(election -> election.ttl(ttl)),
+                                lease,
                                 name, client, starter, time, said)
                         : ElectedPart.start(lease, ttl, name, client, starter, time, clock, said));
                 stop.await();

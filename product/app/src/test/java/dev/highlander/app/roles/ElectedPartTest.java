@@ -50,7 +50,8 @@ class ElectedPartTest {
     }
 
     private ElectedPart candidate(String id) {
-        return ElectedPart.start("kube-scheduler", Duration.ofSeconds(12), id, client, this::keepClient, time, InstantSource.system(),
+        return ElectedPart.start("kube-scheduler", Duration.ofSeconds(12), id, client, this::keepClient, time,
+                InstantSource.system(),
                 announced::add);
     }
 

@@ -10,6 +10,7 @@ import dev.highlander.reconcile.internal.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.guard.failover.placement.SpareCapacity;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.PodFacts;
@@ -25,7 +26,9 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,7 +51,12 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
     public List<Server> list() {
         return call(() -> {
             List<Node> nodes = client.nodes().list().getItems();
-            return nodes.stream().map(node -> server(node, nodes)).sorted(Comparator.comparing(Server::name)).toList();
+            Map<String, List<Pod>> pods = new HashMap<>();
+            for (Node node : nodes) {
+                pods.put(node.getMetadata().getName(), activePods(node.getMetadata().getName()));
+            }
+            return nodes.stream().map(node -> server(node, nodes, pods)).sorted(Comparator.comparing(Server::name))
+                    .toList();
         });
     }
 
@@ -120,12 +128,13 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
         return "server " + name + " was removed before. " + leases.force();
     }
 
-    private Server server(Node node, List<Node> nodes) {
+    private Server server(Node node, List<Node> nodes, Map<String, List<Pod>> pods) {
         String name = node.getMetadata().getName();
-        List<Program> programs = activePods(name).stream().map(pod -> program(pod, nodes)).toList();
+        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, nodes)).toList();
         Optional<Long> offset = name.equals(self) ? Optional.of(0L) : clocks.of(name).map(Duration::toMillis);
         return new Server(name, name.equals(self), state(node, programs), isUnschedulable(node), version(node), offset,
-                programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "");
+                programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "",
+                SpareCapacity.shortage(name, nodes, pods));
     }
 
     private static State state(Node node, List<Program> programs) {

@@ -13,8 +13,11 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.ProgramLimits;
 import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -93,6 +96,25 @@ class ServerNodesTest {
     void anAddressThatTheMachineHasLostIsReported() {
         assertThat(check(server("one", "203.0.113.77", 10250)))
                 .contains("203.0.113.77 is not an address of this machine");
+    }
+
+    @Test
+    void aServerWhoseWorkersHaveNoRoomElsewhereSaysSo() {
+        server("one", "127.0.0.1", 10250);
+        server("two", "127.0.0.2", 10250);
+        client.nodes().withName("one").edit(
+                node -> node.edit().editMetadata().addToLabels(HostProgram.NODE_LABEL, "true").endMetadata().build());
+        client.nodes().withName("one").editStatus(node -> {
+            new ProgramLimits(1, 1).asResources().forEach(
+                    (name, limit) -> node.getStatus().getAllocatable().put(name, new Quantity(limit.toString())));
+            return node;
+        });
+        podOnTwo("first", "WorkloadProcess", HostProgram.NODE_LABEL + ": 'true'");
+        assertThat(two().capacityProblem()).isEmpty();
+
+        podOnTwo("second", "WorkloadProcess", HostProgram.NODE_LABEL + ": 'true'");
+
+        assertThat(two().capacityProblem()).contains("no room for 1 of its workers", "--max-programs");
     }
 
     @Test

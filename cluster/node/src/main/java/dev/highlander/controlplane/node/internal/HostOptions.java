@@ -12,7 +12,8 @@ import java.util.function.Supplier;
  * @param inherited the variables that they inherit, read at each launch
  * @param printer gets each line of their output, after the workload's name; it must not block
  */
-public record HostOptions(Supplier<Map<String, String>> inherited, Optional<Consumer<String>> printer, ProgramLimits limits) {
+public record HostOptions(Supplier<Map<String, String>> inherited, Optional<Consumer<String>> printer,
+        ProgramLimits limits) {
     public static final HostOptions NONE = within(ProgramLimits.DEFAULT);
 
     /** For programs that share nothing. */

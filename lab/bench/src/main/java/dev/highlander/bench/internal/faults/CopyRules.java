@@ -125,7 +125,8 @@ final class CopyRules {
         for (Action fault : faults) {
             for (Action other : faults) {
                 if (!fault.equals(other) && fault.touches(from, to)
-                        && other.touches(Math.max(fault.begin(), from) - RECOVERY - evidence.lease, Math.min(fault.end(), to))) {
+                        && other.touches(Math.max(fault.begin(), from) - RECOVERY - evidence.lease,
+                                Math.min(fault.end(), to))) {
                     return true;
                 }
             }

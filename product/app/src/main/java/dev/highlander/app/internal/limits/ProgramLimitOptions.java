@@ -46,7 +46,8 @@ public final class ProgramLimitOptions {
             if (limit != null) {
                 warnings.add("warning: " + (isAny ? "one server" : "server " + entry.getKey()) + " may get "
                         + count.all() + " programs at once, " + count.workers()
-                        + " of them workers, and some would wait: " + limit + ". Give the option to `up` and to `validate`");
+                        + " of them workers, and some would wait: " + limit
+                        + ". Give the option to `up` and to `validate`");
                 if (isAny) {
                     break;
                 }
