@@ -242,14 +242,10 @@ final class NodeStatusReporter {
         Map<String, Quantity> all = new TreeMap<>(before == null ? Map.of() : before);
         all.putAll(capacity);
         if (runtime.runsHostPrograms()) {
-            runtime.programLimits().asResources().forEach((name, limit) -> all.put(name, canonical(limit)));
+            runtime.programLimits().asResources()
+                    .forEach((name, limit) -> all.put(name, new Quantity(limit.toString())));
         }
         return all;
-    }
-
-    /** The API server stores 1000 as {@code 1k}, and any other spelling would count as a change of the status. */
-    private static Quantity canonical(int amount) {
-        return amount % 1000 == 0 ? new Quantity(amount / 1000 + "k") : new Quantity(Integer.toString(amount));
     }
 
     private NodeCondition condition(List<NodeCondition> before, String type, boolean holds, String reason,
