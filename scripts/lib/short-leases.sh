@@ -64,11 +64,13 @@ lateness() { # MINUTE, in seconds since 1970
 }
 
 run_under_load() {
-  local server first minute punctual=0 stopped
+  local server first minute punctual=0 starts stopped
   : >"$effects/ticks"
   for server in "${servers[@]}"; do load_config >"$work/$server/root/etc/k8-highlander/up.yaml.new"; done
   for server in "${servers[@]}"; do shell "$server" 'cd /etc/k8-highlander; chmod 600 up.yaml.new; mv up.yaml.new up.yaml'; done
   await "$load_workers workers run" load_workers_run
+  starts=$(load_worker_starts)
+  say "while they were deployed, workers were stopped $((starts - load_workers)) times"
   first=$((EPOCHSECONDS / 60 * 60 + 60))
   for ((minute = first; minute < first + minutes * 60; minute += 60)); do
     sleep $((minute + 60 - EPOCHSECONDS))
@@ -77,7 +79,7 @@ run_under_load() {
       "at a load of $(cut -d ' ' -f 1 /proc/loadavg)"
   done
   await "$load_workers workers run" load_workers_run
-  stopped=$(($(load_worker_starts) - load_workers))
+  stopped=$(($(load_worker_starts) - starts))
   say "with leases of $lease_seconds s: workers were stopped $stopped times; $punctual of $((minutes * load_jobs)) runs started in their minute"
   [ -z "$(cut -d ' ' -f 2- "$effects/ticks" | sort | uniq -d)" ] || fail "a scheduled time was started twice"
 }

@@ -12,13 +12,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class ProgramLimitsTest {
-    private static final Consumer<PodBuilder> CONTAINER = _ -> {};
+    private static final Consumer<PodBuilder> CONTAINER = World.label("app", "container");
     private static final Consumer<PodBuilder> WORKER = selecting(HostProgram.NODE_LABEL);
     private static final Consumer<PodBuilder> RUN = WORKER.andThen(World.label("batch.kubernetes.io/job-name", "job"));
     private static final Consumer<PodBuilder> FAILOVER = selecting(HostProgram.FAILOVER_NODE_LABEL);
-    private static final Consumer<NodeBuilder> SERVER = node -> node.editMetadata()
-            .addToLabels(HostProgram.NODE_LABEL, "true").addToLabels(HostProgram.FAILOVER_NODE_LABEL, "true")
-            .endMetadata();
 
     private final World world = new World();
     private int created;
@@ -79,7 +76,7 @@ class ProgramLimitsTest {
 
     @Test
     void aServerThatStatesNoLimitsCountsProgramsAsPods() {
-        world.node("a", SERVER);
+        world.node("a", ProgramLimitsTest::acceptPrograms);
 
         assertThat(placed(10, CONTAINER)).isEqualTo(10);
         assertThat(placed(101, WORKER)).isEqualTo(100);
@@ -87,9 +84,16 @@ class ProgramLimitsTest {
     }
 
     private void server(ProgramLimits limits) {
-        world.node("a", SERVER.andThen(node -> limits.asResources().forEach(
-                (name, limit) -> node.editStatus().addToAllocatable(name, new Quantity(limit.toString()))
-                        .endStatus())));
+        world.node("a", node -> {
+            acceptPrograms(node);
+            limits.asResources().forEach((name, limit) -> node.editStatus()
+                    .addToAllocatable(name, new Quantity(limit.toString())).endStatus());
+        });
+    }
+
+    private static void acceptPrograms(NodeBuilder node) {
+        node.editMetadata().addToLabels(HostProgram.NODE_LABEL, "true")
+                .addToLabels(HostProgram.FAILOVER_NODE_LABEL, "true").endMetadata();
     }
 
     private long placed(int count, Consumer<PodBuilder> kind) {
