@@ -1,4 +1,5 @@
-# The default configuration of `./highlander up`: two processes and a cron job. They run this machine's commands, so no image is pulled.
+# The default configuration of `./highlander up`: two processes and a cron job. They have no `image`, so they are
+# host programs: plain processes of this machine.
 
 storageType: memory        # enough for one controller; docs/controller/controller.md lists the other lease stores
 cluster:
@@ -8,7 +9,6 @@ workloads:
   processes:
     # Runs for ever. Kill it, or edit it here: it is replaced, and never runs twice.
     - name: heartbeat
-      image: busybox:1.36
       script:
         strict: true
         commands:
@@ -17,9 +17,8 @@ workloads:
       restartPolicy: Always
       terminationGracePeriod: 5s
 
-    # Works for three to five minutes, then fails, and its pod is replaced.
+    # Works for three to five minutes, then fails, and is started again.
     - name: now-and-then
-      image: busybox:1.36
       script:
         strict: true
         commands:
@@ -28,13 +27,11 @@ workloads:
           - sleep $n
           - echo "something broke" >&2
           - exit 3
-      maxRestarts: -1      # never give up; the default gives up after 5 failures in a row
       terminationGracePeriod: 5s
 
   cronJobs:
     # `highlander runs disk-report` lists its runs, and `highlander run disk-report --wait` starts one now.
     - name: disk-report
-      image: busybox:1.36
       schedule: "* * * * *"
       script:
         strict: true

@@ -110,7 +110,6 @@ class UpMistakesTest {
     void aTakenPortOfTheConsoleIsNamed() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = Integer.toString(taken.getLocalPort());
-            // The node starts before the console. Without root, a real one first warns that it cannot serve cluster IPs.
             assertThat(refusedInALine("--config", config(EMPTY).toString(), "--data-dir",
                     folder.resolve("data").toString(), "--simulated-nodes", "1",
                     "--port", port, "--api-port", "0")).contains(port).contains("--port");

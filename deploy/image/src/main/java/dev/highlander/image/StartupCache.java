@@ -97,7 +97,7 @@ final class StartupCache {
     }
 
     private Process start(List<String> command, Path log) throws IOException {
-        String config = checkout.home().resolve("examples/quickstart.yaml").toString();
+        String config = checkout.home().resolve("examples/quickstart-containers.yaml").toString();
         return isolated(Stream.concat(command.stream(), Stream.of("--port", "0", "--config", config)).toList())
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }

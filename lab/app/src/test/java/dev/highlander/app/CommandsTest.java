@@ -124,6 +124,19 @@ class CommandsTest {
     }
 
     @Test
+    void validateSpeaksOfTheServerForAHostProgram(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("config.yaml"), """
+                workloads:
+                  cronJobs:
+                    - {name: plain, schedule: '@daily', command: [date]}
+                    - {name: packed, schedule: '@daily', command: [date], image: busybox}
+                """);
+        assertThat(run("validate", file.toString())).isZero();
+        assertThat(out.toString()).containsPattern("default/plain runs next on .* the server's time zone")
+                .containsPattern("default/packed runs next on .* the controller's time zone");
+    }
+
+    @Test
     void flagsWinOverTheFileAndAreCheckedLikeIt(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("config.yaml"), "storageType: memory\ntenant: red\n");
         assertThat(run("validate", file.toString(), "--tenant", "blue")).isZero();

@@ -162,8 +162,9 @@ final class ValidateCommand implements Runnable {
         if (times.isEmpty()) {
             return " never runs";
         }
+        String zoneOwner = cron.template().isHostProgram() ? "server" : "controller";
         return (cron.template().suspend() ? " is suspended, or it would run next on " : " runs next on ")
                 + String.join(", ", times)
-                + " (" + zone + (cron.timeZone().isEmpty() ? ", if that is the controller's time zone)" : ")");
+                + " (" + zone + (cron.timeZone().isEmpty() ? ", if that is the " + zoneOwner + "'s time zone)" : ")");
     }
 }

@@ -29,11 +29,11 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
                 Highlander %s: %s
 
                   console      %s
+                  workloads    %s
+                  %-12s %s
+                  data         %s%s
                   API server   %s  (Kubernetes %s)
                   kubeconfig   %s
-                  nodes        %s
-                  data         %s%s
-                  workloads    %s
 
                 Try, in another terminal in this directory:
                 %s
@@ -41,12 +41,12 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
                 """.formatted(Version.text(),
                 hostOnly ? "this server's jobs and workers" : "a cluster in one process, and its singletons",
                 console(),
+                workloads(),
+                hostOnly ? "server" : "nodes", hostOnly ? cluster.nodeName() : cluster.nodes(),
+                directory.path(), directory.isTemporary() ? "  (gone when this ends)" : "",
                 cluster.address(), KubernetesVersion.RELEASE,
                 cluster.kubeconfig(),
-                cluster.nodes(),
-                directory.path(), directory.isTemporary() ? "  (gone when this ends)" : "",
-                workloads(),
-                String.join("\n", commands(hostOnly)).indent(2));
+                String.join("\n", commands()).indent(2));
     }
 
     private String console() {
@@ -66,19 +66,18 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
         return config.workloads().size() + " from " + file.map(Path::toString).orElse("no file");
     }
 
-    private List<String> commands(boolean hostOnly) {
+    private List<String> commands() {
         Hints hints = Hints.ofThisProcess();
         List<String> commands = new ArrayList<>();
-        if (!hostOnly) {
-            commands.addAll(hints.kubectl(cluster.kubeconfig()));
-        }
         if (controller.isPresent()) {
             commands.addAll(hints.console(controller.get().consoleUrl(), config));
+            commands.add("# or open " + controller.get().consoleUrl() + " in a browser");
         } else if (processes.isPresent()) {
             commands.add("# kill -9 the process that leads, and see another take over");
         } else {
             commands.add(hints.controller(file, cluster.kubeconfig()));
         }
+        commands.add(Hints.kubectl(cluster.kubeconfig()));
         return commands;
     }
 }

@@ -233,8 +233,8 @@ final class ClusterProcesses implements AutoCloseable {
 
     /** Prints the banner. */
     void announce() {
-        List<String> commands = new ArrayList<>(Hints.ofThisProcess().kubectl(home.resolve("kubeconfig")));
-        commands.add("# kill -9 any of the processes: it is restarted, and nothing is lost");
+        List<String> commands = List.of(Hints.kubectl(home.resolve("kubeconfig")),
+                "# kill -9 any of the processes: it is restarted, and nothing is lost");
         output.line("""
                 Highlander %s: a cluster with a process for each part
 

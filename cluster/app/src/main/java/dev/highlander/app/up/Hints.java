@@ -31,13 +31,9 @@ record Hints(Path home, Path directory, String path) {
                 System.getenv().getOrDefault("PATH", ""));
     }
 
-    /** With kubectl: watch the pods, and apply a plain and a guarded example if they are installed. */
-    List<String> kubectl(Path kubeconfig) {
-        String kubectl = "kubectl --kubeconfig " + quoted(kubeconfig.toString());
-        return Stream.concat(Stream.of(kubectl + " get pods -A -w"),
-                Stream.of("examples/process.yaml", "examples/guard.yaml").map(home::resolve).filter(Files::exists)
-                        .map(example -> kubectl + " apply -f " + file(example)))
-                .toList();
+    /** The command that watches the cluster's pods. */
+    static String kubectl(Path kubeconfig) {
+        return "kubectl --kubeconfig " + quoted(kubeconfig.toString()) + " get pods -A -w";
     }
 
     /** The commands that query the console at a URL. */
@@ -56,6 +52,12 @@ record Hints(Path home, Path directory, String path) {
                 .map(tokens -> " --token-file " + file(tokens))
                 .orElse(placeholderForCredentials(console));
         List<String> hints = new ArrayList<>(List.of(program + " workloads" + options));
+        for (Workload workload : config.workloads()) {
+            if (workload.key().kind() == WorkloadKind.CRON_JOB) {
+                hints.add(program + " runs " + name(workload, config) + options);
+                break;
+            }
+        }
         Optional<Workload> first = config.workloads().stream()
                 .min(Comparator.comparing(workload -> workload.key().kind() != WorkloadKind.PROCESS));
         if (first.isPresent()) {

@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
         "  highlander up --store postgres://me@db/cluster --address 10.0.0.1    one of several servers",
         "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
 public final class UpCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml, or examples/quickstart-containers.yaml with simulated nodes or another runtime than process.")
     @Nullable
     Path config;
 
@@ -338,7 +338,7 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start uses the process runtime, so that it needs no images. */
+    /** The quick start uses the process runtime, which runs host programs. */
     private RuntimeKind runtimeKind() {
         return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
     }
@@ -357,11 +357,7 @@ public final class UpCommand implements Callable<Integer> {
         }
         // The launcher sets highlander.home; the fallback is the working directory.
         Path home = Path.of(System.getProperty("highlander.home", "."));
-        Path quickstart = home.resolve("examples/quickstart.yaml");
-        if (!Files.exists(quickstart)) {
-            throw new UserError("there is no " + quickstart + "; name the workloads with --config FILE");
-        }
-        return quickstart;
+        return Quickstart.file(home, runtimeKind(), !simulatedNodes.equals("0"));
     }
 
     private Path directory() {

@@ -44,18 +44,14 @@ class HintsTest {
                 """.formatted(folder));
         String options = " --url http://127.0.0.1:9090/ --token-file token";
         assertThat(new Hints(folder, folder, "").console("http://127.0.0.1:9090/", config)).containsExactly(
-                "highlander workloads" + options, "highlander describe queue" + options,
-                "highlander logs -f queue" + options);
+                "highlander workloads" + options, "highlander runs report" + options,
+                "highlander describe queue" + options, "highlander logs -f queue" + options);
     }
 
     @Test
-    void theExamplesAreFoundFromAnyDirectoryOrNotSuggested() {
-        Path kubeconfig = Path.of("/my data/kubeconfig");
-        assertThat(new Hints(ChildUp.home(), folder, "").kubectl(kubeconfig))
-                .filteredOn(hint -> hint.startsWith("kubectl --kubeconfig '/my data/kubeconfig' apply -f "))
-                .satisfiesExactly(hint -> assertThat(hint).contains(ChildUp.home() + "/examples/process.yaml"),
-                        hint -> assertThat(hint).contains(ChildUp.home() + "/examples/guard.yaml"));
-        assertThat(new Hints(folder, folder, "").kubectl(kubeconfig)).noneMatch(hint -> hint.contains("apply"));
+    void aKubeconfigsPathIsQuotedForTheShell() {
+        assertThat(Hints.kubectl(Path.of("/my data/kubeconfig")))
+                .isEqualTo("kubectl --kubeconfig '/my data/kubeconfig' get pods -A -w");
     }
 
     private Path program(String name) throws IOException {

@@ -76,9 +76,11 @@ class UpProcessTest {
                         .contains(" beat");
             }
             assertThat(up.page("healthz")).isNotEmpty();
-            awaitLong().until(() -> up.said().contains("Started container"));
+            awaitLong().until(() -> up.said().contains("Started"));
             assertThat(up.said().substring(0, up.said().indexOf("Ctrl-C stops everything"))).as("no event comes first")
                     .doesNotContainPattern("(?m)^\\d\\d:\\d\\d:\\d\\d  ");
+            assertThat(up.said()).contains("this server's jobs and workers").containsOnlyOnce("kubectl")
+                    .containsSubsequence("highlander workloads", "highlander runs disk-report", "kubectl");
             String hint = up.said().lines().filter(line -> line.contains("highlander describe")).findFirst()
                     .orElseThrow();
             assertThat(Main.commandLine().setOut(new PrintWriter(new StringWriter()))

@@ -111,7 +111,7 @@ public final class SpecWarnings {
                                     + "; raise `maxRestarts`, or set it to -1"));
         } else if (limitIsWritten || limit != Retries.DEFAULT_MAX_RESTARTS) {
             warn("maxRestarts", "`" + limit + "` has no effect with `restartPolicy: " + process.restartPolicy()
-                    + "`, which restarts the program in its pod without a limit; set `restartPolicy: Never`");
+                    + "`, which restarts the program without a limit; set `restartPolicy: Never`");
         }
     }
 

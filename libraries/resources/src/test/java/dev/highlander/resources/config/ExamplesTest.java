@@ -20,10 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExamplesTest {
     private static final Path EXAMPLES = Path.of("..", "..", "examples");
 
-    @Test
-    void theQuickstartIsSound() throws InvalidConfigException {
+    @ParameterizedTest
+    @CsvSource({"quickstart.yaml", "quickstart-containers.yaml"})
+    void theQuickstartIsSound(String file) throws InvalidConfigException {
         LoadedConfig loaded = ConfigReader
-                .load(new ConfigSources(Optional.of(EXAMPLES.resolve("quickstart.yaml")), Map.of(), Map.of(), "host"));
+                .load(new ConfigSources(Optional.of(EXAMPLES.resolve(file)), Map.of(), Map.of(), "host"));
         assertThat(loaded.warnings()).isEmpty();
         assertThat(loaded.config().storageType()).isEqualTo(StorageType.MEMORY);
         assertThat(loaded.config().workloads()).extracting(w -> w.key().name()).containsExactly("heartbeat",

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.network;
 
 import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
 import dev.highlander.controlplane.node.network.dns.Questions;
+import dev.highlander.reconcile.NamespacedName;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -20,6 +21,7 @@ record KubeDnsService(String address) {
     private static final String NAMESPACE = "kube-system";
     private static final String NAME = "kube-dns";
     private static final int PORT = 53;
+    static final NamespacedName KEY = NamespacedName.of(NAMESPACE, NAME);
 
     /**
      * Finds or creates the Service. It gets the conventional address, unless another cluster on this machine uses that.

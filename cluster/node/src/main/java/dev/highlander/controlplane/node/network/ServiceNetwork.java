@@ -221,8 +221,11 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
             }
             return true;
         } catch (NotAllowedException e) {
-            tell(false, "NotAllowed", "services are unreachable at their cluster IPs and names: " + e.getMessage()
-                    + "; node ports still work");
+            String message = "services are unreachable at their cluster IPs and names: " + e.getMessage()
+                    + "; node ports still work";
+            if (condition.set(false, "NotAllowed", message)) {
+                view.onFirstUserService(() -> log.warn(message));
+            }
             fronts.start(null);
             return true;
         } catch (KubernetesClientException | IOException e) {

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,16 @@ final class ServiceView implements ClusterZone.Directory {
     void follow(Consumer<NamespacedName> changed) {
         services.feed(service -> List.of(NamespacedName.of(service)), changed);
         slices.feed(ServiceView::ownerOf, changed);
+    }
+
+    /** Runs an action once, as soon as there is a Service other than the cluster's own two. */
+    void onFirstUserService(Runnable action) {
+        AtomicBoolean hasRun = new AtomicBoolean();
+        services.feed(service -> List.of(NamespacedName.of(service)), name -> {
+            if (!name.equals(API) && !name.equals(KubeDnsService.KEY) && hasRun.compareAndSet(false, true)) {
+                action.run();
+            }
+        });
     }
 
     Collection<Service> services() {

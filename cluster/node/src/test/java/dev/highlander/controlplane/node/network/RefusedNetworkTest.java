@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -21,6 +23,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +69,25 @@ class RefusedNetworkTest {
                     return true;
                 });
             }
+        }
+    }
+
+    @Test
+    void theWarningWaitsForAServiceOfAUser() throws Exception {
+        AtomicInteger warnings = new AtomicInteger();
+        Set<NamespacedName> seen = ConcurrentHashMap.newKeySet();
+        try (TestCluster cluster = TestCluster.start(); Informers informers = new Informers()) {
+            ServiceView view = new ServiceView(cluster.client(), informers);
+            view.onFirstUserService(warnings::incrementAndGet);
+            view.follow(seen::add);
+            service(cluster, "kubernetes", "ClusterIP", 6443);
+            await().atMost(BOUND).until(() -> view.service(ServiceView.API) != null && seen.contains(ServiceView.API));
+            assertThat(warnings).hasValue(0);
+
+            service(cluster, "web", "ClusterIP", 80);
+            service(cluster, "shop", "ClusterIP", 80);
+            await().atMost(BOUND).until(() -> view.service("default", "shop") != null);
+            await().atMost(BOUND).untilAsserted(() -> assertThat(warnings).hasValue(1));
         }
     }
 

@@ -10,9 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the scripts that start a container in its namespaces, and builds the commands that call them. */
 final class ContainerLauncher {
+    private static final Logger log = LoggerFactory.getLogger(ContainerLauncher.class);
     private static final String INIT = ShellResource.read("init.sh");
     private static final String RELAY = ShellResource.read("relay.sh");
 
@@ -20,6 +24,7 @@ final class ContainerLauncher {
     private final LaunchResolver resolver;
     private final PodDirectories directories;
     private final PodNetworkNamespaces networks;
+    private final AtomicBoolean warnedOfMounts = new AtomicBoolean();
     private final TokenMountPoint tokenMountPoint = new TokenMountPoint(TokenMountPoint.PATH);
     private final Optional<HiddenDirectory> hidden;
 
@@ -83,6 +88,9 @@ final class ContainerLauncher {
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
         if (isolation.mounts()) {
             tokenMountPoint.createFor(launch.mounts());
+        } else if (!launch.mounts().isEmpty() && warnedOfMounts.compareAndSet(false, true)) {
+            log.warn("pods run, but their volumes are not mounted (see $HIGHLANDER_MOUNT_<VOLUME>): that needs {}",
+                    machine.missingForMounts());
         }
         MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
                 directories.folders().pods());

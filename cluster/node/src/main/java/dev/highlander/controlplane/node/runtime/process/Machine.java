@@ -63,10 +63,6 @@ record Machine(Account account, Isolation isolation, Cgroups cgroups, Tools tool
         Machine machine = new Machine(own, best, Cgroups.detect(), tools, boot);
         log.info("process runtime: isolation={} cgroups={} root={} lacks={}", best.name(), machine.cgroups(), root,
                 machine.lacks());
-        if (!best.mounts()) {
-            log.warn("pods run, but their volumes are not mounted (see $HIGHLANDER_MOUNT_<VOLUME>): that needs {}",
-                    missingForMounts(root));
-        }
         return machine;
     }
 
@@ -105,13 +101,14 @@ record Machine(Account account, Isolation isolation, Cgroups cgroups, Tools tool
         return lacks;
     }
 
-    private static String missingForMounts(boolean root) {
+    /** What this machine would need to mount volumes, if it lacks {@link Lack#MOUNTS}. */
+    String missingForMounts() {
         List<String> programs = Stream.of("unshare", "nsenter", "mount", "setpriv")
                 .filter(program -> which(program).isEmpty()).toList();
         if (!programs.isEmpty()) {
             return String.join(", ", programs) + " of util-linux";
         }
-        return root
+        return root()
                 ? "the capability SYS_ADMIN (in Docker: --privileged)"
                 : "root or unprivileged user namespaces (on Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0)";
     }
