@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Records the changes of a workload's Leases as events and metrics. One for each term; thread-safe for different workloads. */
 public final class GuardEvents {
@@ -39,9 +40,14 @@ public final class GuardEvents {
 
     private record Awaited(String lease, String volume, String node) {}
 
-    /** What has been reported of one Lease. The epoch is 0 if it has been seen without a holder only, and -1 if not at all. */
+    /**
+     * What this term has reported of one Lease. A Lease that it has not seen yet has no entry.
+     *
+     * @param epoch that of the last holder that it has seen
+     */
     private record Reported(long epoch, Optional<Protection.State> protection) {
-        static final Reported NOTHING = new Reported(-1, Optional.empty());
+        /** Epochs begin at 1. */
+        static final long NO_HOLDER_SEEN = 0;
     }
 
     public GuardEvents(EventRecorder events, WorkloadListener listener, WorkloadMemory memory) {
@@ -63,27 +69,51 @@ public final class GuardEvents {
             long epoch) {
         for (ObservedLease lease : snapshot.leases()) {
             Map<String, Reported> leases = reported.computeIfAbsent(subject.key(), _ -> new HashMap<>());
-            Reported before = leases.getOrDefault(lease.name(), Reported.NOTHING);
-            LeaseView view = lease.view();
+            Reported before = leases.get(lease.name());
             Optional<Protection> protection = Protection.of(lease);
-            Reported now = new Reported(view.holder().isPresent() ? view.record().epoch() : Math.max(before.epoch, 0),
-                    protection.map(Protection::state));
+            Reported now = new Reported(lastHoldersEpoch(lease.view(), before), protection.map(Protection::state));
             leases.put(lease.name(), now);
-            protection.filter(next -> !now.protection.equals(before.protection)
-                    && next.state().compareTo(Protection.State.OnWitnesses) >= 0)
-                    .ifPresent(next -> events.warning(subject, new Cause.Quoted(next.state().name()), next.message()));
-            view.handover().filter(
-                    handover -> now.epoch != before.epoch && isNews(snapshot.target(), handover, before, stored))
-                    .ifPresent(handover -> reportFailover(subject, handover, now.epoch, epoch));
+
+            boolean protectionChanged = before == null || !now.protection.equals(before.protection);
+            if (protectionChanged && protection.isPresent()) {
+                reportProtection(protection.get(), subject);
+            }
+            boolean holderChanged = before == null || now.epoch != before.epoch;
+            Optional<LeaseView.Handover> handover = lease.view().handover();
+            if (holderChanged && handover.isPresent()
+                    && isUnreportedFailover(snapshot.target(), handover.get(), before, stored)) {
+                reportFailover(subject, handover.get(), now.epoch, epoch);
+            }
         }
         reportDetaches(snapshot, subject);
         if (snapshot.target().injected().isPresent()) {
             reportLimits(snapshot.target().pods(), subject);
         }
+        reportBlock(blocked, subject);
+    }
+
+    private static long lastHoldersEpoch(LeaseView view, @Nullable Reported before) {
+        if (view.holder().isPresent()) {
+            return view.record().epoch();
+        }
+        return before == null ? Reported.NO_HOLDER_SEEN : before.epoch;
+    }
+
+    private void reportProtection(Protection protection, EventSubject subject) {
+        if (protection.state().compareTo(Protection.State.OnWitnesses) >= 0) {
+            events.warning(subject, new Cause.Quoted(protection.state().name()), protection.message());
+        }
+    }
+
+    private void reportBlock(Optional<Fault> blocked, EventSubject subject) {
         if (blocked.isEmpty()) {
             blocks.remove(subject.key());
-        } else if (!blocked.get().reason().equals(blocks.put(subject.key(), blocked.get().reason()))) {
-            events.warning(subject, Cause.named(blocked.get().reason()), blocked.get().message());
+            return;
+        }
+        Fault fault = blocked.get();
+        String reasonBefore = blocks.put(subject.key(), fault.reason());
+        if (!fault.reason().equals(reasonBefore)) {
+            events.warning(subject, Cause.named(fault.reason()), fault.message());
         }
     }
 
@@ -93,7 +123,10 @@ public final class GuardEvents {
                 .concat(InitFailures.warnings(pods).stream(), ForcedDeletion.warnings(pods).stream()).toList();
         if (warnings.isEmpty()) {
             limits.remove(subject.key());
-        } else if (!warnings.equals(limits.put(subject.key(), warnings))) {
+            return;
+        }
+        List<String> warningsBefore = limits.put(subject.key(), warnings);
+        if (!warnings.equals(warningsBefore)) {
             events.warning(subject, Reason.GuardLimited, String.join(". ", warnings));
         }
     }
@@ -129,13 +162,17 @@ public final class GuardEvents {
         awaited.compute(subject.key(), (_, _) -> pending.isEmpty() ? null : pending);
     }
 
-    /** An outage of the API server can end a program and the leader's term at once, so a new term reports what the status lacks. */
-    private static boolean isNews(GuardTarget target, LeaseView.Handover handover, Reported before,
-            GuardStatus stored) {
-        boolean unreported = before.epoch >= 0 || (stored.epoch() > 0
-                && Timestamps.orEpoch(handover.time()).isAfter(Timestamps.orEpoch(stored.lastFailoverTime())));
-        return unreported && handover.isFailover(target.key().kind())
-                && !(before.epoch == 0 && GuardReports.mayBeFirstStart(target, handover));
+    private static boolean isUnreportedFailover(GuardTarget target, LeaseView.Handover handover,
+            @Nullable Reported before, GuardStatus stored) {
+        if (!handover.isFailover(target.key().kind())) {
+            return false;
+        }
+        if (before == null) {
+            // An outage of the API server can end a program and the leader's term at once, so a new term reports what the status lacks.
+            return stored.epoch() > 0
+                    && Timestamps.orEpoch(handover.time()).isAfter(Timestamps.orEpoch(stored.lastFailoverTime()));
+        }
+        return before.epoch != Reported.NO_HOLDER_SEEN || !GuardReports.mayBeFirstStart(target, handover);
     }
 
     private void reportFailover(EventSubject subject, LeaseView.Handover handover, long leaseEpoch, long leaderEpoch) {
