@@ -41,10 +41,11 @@ public final class Interruptions {
 
     /** When Kubernetes ends a Job that has started. */
     public static Optional<Instant> deadline(Job job) {
-        return Optional.ofNullable(job.getSpec().getActiveDeadlineSeconds())
-                .flatMap(seconds -> Optional.ofNullable(job.getStatus())
-                        .flatMap(status -> Timestamps.parse(status.getStartTime()))
-                        .map(start -> start.plusSeconds(seconds)));
+        Long seconds = job.getSpec().getActiveDeadlineSeconds();
+        if (seconds == null || job.getStatus() == null) {
+            return Optional.empty();
+        }
+        return Timestamps.parse(job.getStatus().getStartTime()).map(start -> start.plusSeconds(seconds));
     }
 
     public static String deadlineMessage(Job job) {
@@ -57,7 +58,7 @@ public final class Interruptions {
     /** Whether a pod is being evicted, preempted or shut down with its node. */
     public static boolean isDisrupted(Pod pod) {
         return pod.getStatus() != null && !exceededOwnLimit(pod)
-                && (byNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
+                && (reasonOfNode(pod).isPresent() || condition(pod, "DisruptionTarget").isPresent());
     }
 
     /** Whether a pod was ready until its node stopped responding. */
@@ -86,7 +87,10 @@ public final class Interruptions {
                 .build();
     }
 
-    /** Replaces the outcome that the exit of a pod's current attempt suggests, if something else has caused that exit. */
+    /**
+     * Replaces the outcome that the exit of a pod's current attempt suggests, if something else has caused that exit. The
+     * first cause that applies wins: the pod's deadline, its own limit, its node, and then its deletion.
+     */
     static Attempt apply(Attempt attempt, Pod pod, Optional<Job> job) {
         if ("DeadlineExceeded".equals(pod.getStatus().getReason())) {
             return attempt.with(RunResult.TimedOut, Cause.Deadline,
@@ -96,26 +100,38 @@ public final class Interruptions {
             return attempt.with(RunResult.Failed, Cause.Evicted,
                     "it was evicted for its own limit" + Attempts.detail(pod.getStatus().getMessage()));
         }
-        return byNode(pod).map(why -> attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + why))
-                .or(() -> deletedAt(pod)
-                        .filter(time -> isUnprovenSuccess(attempt, pod) || !endedBefore(attempt, pod, time))
-                        .map(time -> deleted(attempt, pod, job, time)))
-                .orElse(attempt);
+        Optional<String> nodesReason = reasonOfNode(pod);
+        if (nodesReason.isPresent()) {
+            return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + nodesReason.get());
+        }
+        Optional<Instant> deletion = deletedAt(pod);
+        if (deletion.isPresent() && (isUnprovenSuccess(attempt, pod) || !endedBefore(attempt, pod, deletion.get()))) {
+            return deleted(attempt, pod, job, deletion.get());
+        }
+        return attempt;
     }
 
+    /** Why the pod was deleted. A request to stop wins over the Job's deadline, and that over any other deletion. */
     private static Attempt deleted(Attempt attempt, Pod pod, Optional<Job> job, Instant time) {
         String startProblem = attempt.cause() == Cause.StartFailed ? "; " + attempt.message() : "";
-        if (job.filter(it -> !new MarkedObject(it).annotation(Marks.STOP_REQUESTED).isEmpty()).isPresent()) {
+        if (job.isPresent() && isStopRequested(job.get())) {
             return attempt.with(RunResult.Stopped, Cause.StopRequested, "it was stopped on request");
         }
-        if (job.flatMap(Interruptions::deadline).filter(deadline -> !time.plus(ROUNDING).isBefore(deadline))
-                .isPresent()) {
-            return attempt.with(RunResult.TimedOut, Cause.Deadline, deadlineMessage(job.orElseThrow()) + startProblem);
+        if (job.isPresent() && hasReachedDeadline(job.get(), time)) {
+            return attempt.with(RunResult.TimedOut, Cause.Deadline, deadlineMessage(job.get()) + startProblem);
         }
-        return attempt.with(RunResult.Interrupted, Cause.PodDeleted,
-                "its pod was deleted"
-                        + condition(pod, "DisruptionTarget").map(why -> Attempts.detail(why.getReason())).orElse("")
-                        + startProblem);
+        Optional<PodCondition> disruption = condition(pod, "DisruptionTarget");
+        String reason = disruption.isPresent() ? Attempts.detail(disruption.get().getReason()) : "";
+        return attempt.with(RunResult.Interrupted, Cause.PodDeleted, "its pod was deleted" + reason + startProblem);
+    }
+
+    private static boolean isStopRequested(Job job) {
+        return !new MarkedObject(job).annotation(Marks.STOP_REQUESTED).isEmpty();
+    }
+
+    private static boolean hasReachedDeadline(Job job, Instant time) {
+        Optional<Instant> deadline = deadline(job);
+        return deadline.isPresent() && !time.plus(ROUNDING).isBefore(deadline.get());
     }
 
     /** The program is the cause, and would do the same on any node. */
@@ -125,13 +141,17 @@ public final class Interruptions {
                 && OWN_LIMIT.matcher(String.valueOf(status.getMessage())).lookingAt();
     }
 
-    private static Optional<String> byNode(Pod pod) {
+    /** Why the node has ended a pod, as the end of a message; empty if it has not. */
+    private static Optional<String> reasonOfNode(Pod pod) {
         PodStatus status = pod.getStatus();
-        return EVICTIONS.contains(String.valueOf(status.getReason()))
-                ? Optional.of(Attempts.detail(status.getReason()) + Attempts.detail(status.getMessage()))
-                : condition(pod, "DisruptionTarget")
-                        .filter(why -> !BEFORE_DELETION.contains(String.valueOf(why.getReason())))
-                        .map(why -> Attempts.detail(why.getReason()) + Attempts.detail(why.getMessage()));
+        if (EVICTIONS.contains(String.valueOf(status.getReason()))) {
+            return Optional.of(Attempts.detail(status.getReason()) + Attempts.detail(status.getMessage()));
+        }
+        PodCondition disruption = condition(pod, "DisruptionTarget").orElse(null);
+        if (disruption == null || BEFORE_DELETION.contains(String.valueOf(disruption.getReason()))) {
+            return Optional.empty();
+        }
+        return Optional.of(Attempts.detail(disruption.getReason()) + Attempts.detail(disruption.getMessage()));
     }
 
     /**
@@ -144,14 +164,21 @@ public final class Interruptions {
                 && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
     }
 
-    /** The exit time is by the node's clock. If the node claims to have started the pod before it was scheduled, its clock is behind by that much. */
+    /** The exit time is by the node's clock, and the time of the deletion by the API server's. */
     private static boolean endedBefore(Attempt attempt, Pod pod, Instant deletedAt) {
+        Optional<Instant> exit = Timestamps.parse(attempt.finishedAt());
+        return exit.isPresent() && exit.get().plus(lagOfNodesClock(pod)).plus(ROUNDING).isBefore(deletedAt);
+    }
+
+    /** If the node claims to have started the pod before it was scheduled, its clock is behind by that much. */
+    private static Duration lagOfNodesClock(Pod pod) {
         Instant scheduled = Timestamps.orEpoch(condition(pod, "PodScheduled").map(PodCondition::getLastTransitionTime)
                 .orElse(pod.getMetadata().getCreationTimestamp()));
-        Duration behind = Timestamps.parse(pod.getStatus().getStartTime())
-                .map(start -> Duration.between(start, scheduled)).filter(Duration::isPositive).orElse(Duration.ZERO);
-        return Timestamps.parse(attempt.finishedAt()).filter(end -> end.plus(behind).plus(ROUNDING).isBefore(deletedAt))
-                .isPresent();
+        Optional<Instant> started = Timestamps.parse(pod.getStatus().getStartTime());
+        if (started.isEmpty() || !started.get().isBefore(scheduled)) {
+            return Duration.ZERO;
+        }
+        return Duration.between(started.get(), scheduled);
     }
 
     private static Optional<PodCondition> condition(Pod pod, String type) {
