@@ -322,12 +322,12 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The status of every workload, in the order of their keys; complete only once {@link #synced}. */
     public List<WorkloadReport> reports() {
-        return workloads().stream().map(context.reports::of).toList();
+        return workloads().stream().map(context::report).toList();
     }
 
     /** The status of the removed workloads whose pods are still stopping. */
     public List<WorkloadReport> stoppingReports() {
-        return context.predecessors.stopping().map(context.reports::of).toList();
+        return context.predecessors.stopping().map(context::report).toList();
     }
 
     /** The status of the workloads that {@code inject} has guarded, in the order of their keys. The controller only follows their Leases. */
@@ -342,7 +342,7 @@ public final class WorkloadController implements AutoCloseable {
     /** The {@link #reports} of the workloads with one name, in any namespace. */
     public List<WorkloadReport> reports(String name) {
         Stream<WorkloadKey> named = context.desired.unsortedKeys().filter(key -> key.name().equals(name));
-        return named.distinct().sorted().map(context.reports::of).toList();
+        return named.distinct().sorted().map(context::report).toList();
     }
 
     /** Everything that is known of one workload, from memory. */
@@ -353,7 +353,7 @@ public final class WorkloadController implements AutoCloseable {
     /** How far a declared workload has followed its spec, from memory. The result's type is no API. */
     public RolloutRules progress(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
-        return new RolloutRules(snapshot, context.reports.of(key).status());
+        return new RolloutRules(snapshot, context.report(key).status());
     }
 
     /** Which pods the declared workloads still want, once {@link #synced}. The result's type is no API. */
@@ -399,7 +399,7 @@ public final class WorkloadController implements AutoCloseable {
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
-        WorkloadReport report = context.reports.of(key);
+        WorkloadReport report = context.report(key);
         Optional<WorkloadSpec> spec = snapshot.rendering().map(Rendering::spec);
         return new WorkloadInspection(report, spec, snapshot.observed().pods(), CronStrategy.state(snapshot),
                 snapshot.history().lastExit(), context.holders.of(key));
@@ -536,7 +536,7 @@ public final class WorkloadController implements AutoCloseable {
                 if (term.isPresent() || Thread.interrupted()) {
                     return;
                 }
-                context.reports.of(key);
+                context.report(key);
                 if (loaded.add(key.kind())) {
                     // The first serialization of a type takes a tenth of a second.
                     Stream.concat(context.cache.mainObjectsOf(key), context.cache.resource(key).stream())

@@ -5,6 +5,7 @@ import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.LeaseWatch;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -90,7 +92,7 @@ public final class ControllerContext implements AutoCloseable {
     public final StatusCache statuses;
     public final MetricsRecorder metrics;
     public final SnapshotReader snapshots;
-    public final WorkloadReports reports;
+    private final Function<WorkloadKey, WorkloadReport> reports;
     public final InjectedWorkloads injected;
     public final InjectedReports injectedReports;
     public final OutageEstimates outages;
@@ -149,7 +151,8 @@ public final class ControllerContext implements AutoCloseable {
         metrics = new MetricsRecorder(time, listener);
         snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
                 predecessors, records, tracker, guards, statuses, clock);
-        reports = new WorkloadReports(snapshots, desired, statuses, watchedLeases, access != Access.CLUSTER);
+        WorkloadReports reporter = new WorkloadReports(snapshots, desired, statuses, watchedLeases);
+        reports = access == Access.CLUSTER ? reporter::computed : reporter::stored;
         injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,
                 cache.deletions(), changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
@@ -162,6 +165,11 @@ public final class ControllerContext implements AutoCloseable {
                 .ifPresent(_ -> heartbeats.watch()));
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())
                 .thenRun(() -> objectsKnown.complete(null));
+    }
+
+    /** The report of a declared workload: computed in a controller, and as stored outside one. */
+    public WorkloadReport report(WorkloadKey key) {
+        return reports.apply(key);
     }
 
     /** The workloads that have a guarded pod. */

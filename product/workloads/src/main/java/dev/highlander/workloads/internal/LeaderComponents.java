@@ -102,7 +102,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
 
     private static Notifier notifier(ControllerContext context, LeaderApi leader, Authority authority) {
         return new Notifier(new WorkloadObserver(context.desired, context.injected, context.runs,
-                key -> context.injectedReports.of(key).orElseGet(() -> context.reports.of(key)).status()),
+                key -> context.injectedReports.of(key).orElseGet(() -> context.report(key)).status()),
                 new StateStore(leader.reader(), context.controllerNamespace, context.settings.namespace(),
                         context.settings.identity().tenant()),
                 authority, leader.api(), context.clock);

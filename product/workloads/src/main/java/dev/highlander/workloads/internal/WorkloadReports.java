@@ -32,19 +32,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe.
- *
- * @param storedOnly whether it runs outside a controller, and so knows neither the pauses nor the time zone that the stored status reflects
- */
+/** Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe. */
 public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, StatusCache statuses,
-        WatchedLeases leases,
-        boolean storedOnly) {
-    /** Runs the pipeline without its apply stage. */
-    public WorkloadReport of(WorkloadKey key) {
+        WatchedLeases leases) {
+    /** For a controller: computes the status by running the pipeline without its apply stage. */
+    public WorkloadReport computed(WorkloadKey key) {
         Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
         KindStrategy strategy = KindStrategies.of(key);
         Plan plan = Planner.plan(snapshot, strategy);
+        return statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
+                details(snapshot, strategy, plan), status -> withGuard(snapshot, status));
+    }
+
+    /** For a reader outside a controller, which knows neither the pauses nor the time zone: shows the status that the leader has stored. */
+    public WorkloadReport stored(WorkloadKey key) {
+        Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
+        KindStrategy strategy = KindStrategies.of(key);
+        Map<String, Object> details = details(snapshot, strategy, Planner.plan(snapshot, strategy));
+        WorkloadStatus stored = UnknownStatus.orStored(snapshot.resource(), snapshot.now());
+        // These two times depend on the controller's time zone.
+        details.remove("successDueTime");
+        if (stored.nextScheduleTime().isEmpty()) {
+            details.remove("nextScheduleTime");
+        } else {
+            details.put("nextScheduleTime", stored.nextScheduleTime());
+        }
+        return statuses.report(snapshot, () -> stored, details, _ -> stored);
+    }
+
+    private Map<String, Object> details(Snapshot snapshot, KindStrategy strategy, Plan plan) {
         Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
         snapshot.rendering().map(rendering -> rendering.spec().template().labels().get(Copies.LABEL))
                 .ifPresent(entry -> details.put("copyOf", entry));
@@ -52,19 +68,11 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
         if (!note.isEmpty()) {
             details.put("note", note);
         }
-        String suspendedBy = desired.suspendedBy(key);
+        String suspendedBy = desired.suspendedBy(snapshot.key());
         if (!suspendedBy.isEmpty()) {
             details.put("suspendedBy", suspendedBy);
         }
-        if (storedOnly) {
-            WorkloadStatus stored = UnknownStatus.orStored(snapshot.resource(), snapshot.now());
-            details.remove("successDueTime");
-            details.compute("nextScheduleTime",
-                    (_, _) -> stored.nextScheduleTime().isEmpty() ? null : stored.nextScheduleTime());
-            return statuses.report(snapshot, () -> stored, details, _ -> stored);
-        }
-        return statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
-                details, status -> withGuard(snapshot, status));
+        return details;
     }
 
     /** What a user should know, although it is no error. */
