@@ -122,56 +122,79 @@ final class ServiceProxy implements AutoCloseable {
         return outcome;
     }
 
+    /** Closes what a Service no longer has, and then opens what it lacks. */
     private Outcome reconcile(NamespacedName name) throws InterruptedException {
         Service service = view.service(name);
         Served served = open.computeIfAbsent(name, _ -> new Served());
         LoopbackAddresses machine = addresses;
-        String before = served.address;
+        String formerAddress = served.address;
         served.address = service != null && machine != null && Frontend.hasAddress(service)
                 ? service.getSpec().getClusterIP()
                 : "";
-        Map<Listen, Frontend> wanted = new HashMap<>();
-        if (service != null) {
-            for (Frontend front : Frontend.of(service, view.slices(service), node)) {
-                boolean nodePort = front.listen().address().equals(Frontend.NODE);
-                if (!front.backends().isEmpty() && (machine != null || nodePort)) {
-                    wanted.put(front.listen(), front);
-                    for (String address : nodePort ? nodeAddresses : List.<String>of()) {
-                        wanted.put(front.at(address).listen(), front.at(address));
-                    }
-                }
-            }
-        }
-        served.keepOnly(wanted.keySet());
-        refused.removeIf(listen -> listen.address().equals(before) && !wanted.containsKey(listen));
-        if (machine != null && !before.isEmpty() && !before.equals(served.address)) {
-            machine.remove(before);
-        }
+        Map<Listen, Frontend> wanted = service == null ? Map.of() : wantedFrontends(service, machine != null);
+
+        closeObsolete(served, formerAddress, wanted.keySet(), machine);
         if (service == null) {
             open.remove(name);
             return Outcome.done();
         }
-        boolean complete = true;
         try {
-            // Add the route before each new listener: another cluster on this machine may have removed it as stale.
-            if (machine != null && !served.address.isEmpty() && !(served.address.equals(before)
-                    && served.fronts.keySet().containsAll(wanted.keySet()))) {
+            if (machine != null && needsRoute(served, formerAddress, wanted.keySet())) {
                 machine.add(served.address);
-            }
-            for (Frontend front : wanted.values()) {
-                complete &= lead(service, front, served);
             }
         } catch (NotAllowedException e) {
             served.address = "";
             log.warn("service={} is unreachable at its cluster IP; retrying every {} s: {}", name, AGAIN.toSeconds(),
                     e.getMessage());
-            complete = false;
+            return Outcome.again(AGAIN);
         }
-        return complete ? Outcome.done() : Outcome.again(AGAIN);
+        boolean allOpen = true;
+        for (Frontend front : wanted.values()) {
+            allOpen &= openListener(service, front, served);
+        }
+        return allOpen ? Outcome.done() : Outcome.again(AGAIN);
+    }
+
+    /** The ports of a Service that have endpoints. A node port is also wanted at each of the node's addresses. */
+    private Map<Listen, Frontend> wantedFrontends(Service service, boolean withClusterIp) {
+        Map<Listen, Frontend> wanted = new HashMap<>();
+        for (Frontend front : Frontend.of(service, view.slices(service), node)) {
+            if (front.backends().isEmpty()) {
+                continue;
+            }
+            if (front.listen().address().equals(Frontend.NODE)) {
+                wanted.put(front.listen(), front);
+                for (String address : nodeAddresses) {
+                    Frontend atAddress = front.at(address);
+                    wanted.put(atAddress.listen(), atAddress);
+                }
+            } else if (withClusterIp) {
+                wanted.put(front.listen(), front);
+            }
+        }
+        return wanted;
+    }
+
+    /** Drops the listeners and the refusals that are not wanted, and the route of a former cluster IP. */
+    private void closeObsolete(Served served, String formerAddress, Set<Listen> wanted,
+            @Nullable LoopbackAddresses machine) throws InterruptedException {
+        served.keepOnly(wanted);
+        refused.removeIf(listen -> listen.address().equals(formerAddress) && !wanted.contains(listen));
+        if (machine != null && !formerAddress.isEmpty() && !formerAddress.equals(served.address)) {
+            machine.remove(formerAddress);
+        }
+    }
+
+    /** The route is also added before each new listener, because another cluster on this machine may have removed it as stale. */
+    private static boolean needsRoute(Served served, String formerAddress, Set<Listen> wanted) {
+        if (served.address.isEmpty()) {
+            return false;
+        }
+        return !served.address.equals(formerAddress) || !served.fronts.keySet().containsAll(wanted);
     }
 
     /** Opens a listener if necessary and updates its backends. Returns false if it cannot be opened. */
-    private boolean lead(Service service, Frontend front, Served served) {
+    private boolean openListener(Service service, Frontend front, Served served) {
         Listening listening = served.fronts.get(front.listen());
         if (listening == null) {
             Backends backends = new Backends(time);
