@@ -72,8 +72,11 @@ public final class ShardLabelsCommand implements Callable<Integer> {
             LabelSharder sharder = closing.add("labels",
                     LabelSharder.start(client, namespace, config, wanted, time));
             if (address != null) {
-                closing.add("webhook", BirthWebhook.start(client, sharder, new BirthWebhook.Place(namespace, config,
-                        wanted.sharded(), address.group(1), Integer.parseInt(address.group(2))), clock));
+                closing.add(
+                        "webhook", ShardLabelWebhook.start(client, sharder,
+                                new ShardLabelWebhook.Place(namespace, config,
+                                        wanted.sharded(), address.group(1), Integer.parseInt(address.group(2))),
+                                clock));
             }
             return closing;
         } catch (RuntimeException e) {

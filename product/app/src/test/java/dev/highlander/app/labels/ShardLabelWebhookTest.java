@@ -35,7 +35,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Test;
 
-class BirthWebhookTest {
+class ShardLabelWebhookTest {
     private static ConfigMap create(KubernetesClient client, String name, Map<String, String> labels) {
         return client.resource(new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace("default")
                 .withLabels(labels).endMetadata().build()).create();
@@ -73,8 +73,8 @@ class BirthWebhookTest {
                     .withLabels(Map.of(ShardNames.CONFIG, "sites")).endMetadata().withNewSpec()
                     .withHolderIdentity("a").withLeaseDurationSeconds(3600).endSpec().build()).create();
             try (LabelSharder sharder = LabelSharder.start(client, "default", "sites", spec, time);
-                    BirthWebhook _ = BirthWebhook.start(client, sharder,
-                            new BirthWebhook.Place("default", "sites", spec.sharded(), "127.0.0.1", 0),
+                    ShardLabelWebhook _ = ShardLabelWebhook.start(client, sharder,
+                            new ShardLabelWebhook.Place("default", "sites", spec.sharded(), "127.0.0.1", 0),
                             InstantSource.system())) {
                 ConfigMap first = create(client, "first", Map.of("app", "site"));
                 await().until(() -> client.resource(first).get().getMetadata()

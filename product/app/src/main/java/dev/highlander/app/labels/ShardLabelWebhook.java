@@ -22,9 +22,12 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
-import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookBuilder;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfigurationBuilder;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.RuleWithOperations;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.RuleWithOperationsBuilder;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
@@ -49,12 +52,12 @@ import org.slf4j.LoggerFactory;
  * <p>It never rejects an object. If the owner is unknown, the sharder adds the label a moment later. Callers are not
  * authenticated, because the responses contain no secret.
  */
-final class BirthWebhook implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(BirthWebhook.class);
+final class ShardLabelWebhook implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ShardLabelWebhook.class);
     /** Anybody can call, and a tree takes many times the size of its text. The sharder labels a larger object after its creation. */
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(100_000).build()).build());
-    private static final int SECONDS = 2;
+    private static final int TIMEOUT_SECONDS = 2;
     private static final String LOOPBACK = "127.0.0.1";
 
     /**
@@ -75,7 +78,7 @@ final class BirthWebhook implements AutoCloseable {
     private final Place place;
     private final WebhookServer server;
 
-    private BirthWebhook(KubernetesClient client, Place place, WebhookServer server) {
+    private ShardLabelWebhook(KubernetesClient client, Place place, WebhookServer server) {
         this.client = client;
         this.place = place;
         this.server = server;
@@ -86,7 +89,7 @@ final class BirthWebhook implements AutoCloseable {
      *
      * @throws UncheckedIOException if the address cannot be bound
      */
-    static BirthWebhook start(KubernetesClient client, LabelSharder sharder, Place place, InstantSource clock) {
+    static ShardLabelWebhook start(KubernetesClient client, LabelSharder sharder, Place place, InstantSource clock) {
         try {
             CertificateAuthority authority = CertificateAuthority.create(place.name(), clock);
             Credential own = authority.server(List.of(place.host()));
@@ -95,7 +98,7 @@ final class BirthWebhook implements AutoCloseable {
                             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), place.port())
                             : new InetSocketAddress(place.port()),
                     new OwnKey(own.key(), List.of(own.certificate())), true, request -> respond(request, sharder));
-            BirthWebhook webhook = new BirthWebhook(client, place, server);
+            ShardLabelWebhook webhook = new ShardLabelWebhook(client, place, server);
             try {
                 client.resource(webhook.configuration(Pem.encode(authority.certificate())))
                         .createOr(NonDeletingOperation::update);
@@ -114,26 +117,48 @@ final class BirthWebhook implements AutoCloseable {
     private MutatingWebhookConfiguration configuration(String authority) {
         List<MutatingWebhook> webhooks = new ArrayList<>();
         for (Selection selection : place.selections()) {
-            int slash = selection.apiVersion().indexOf('/');
-            MutatingWebhookBuilder webhook = new MutatingWebhookBuilder()
-                    .withName("kind-" + webhooks.size() + "." + place.name())
-                    .withAdmissionReviewVersions("v1").withSideEffects("None").withFailurePolicy("Ignore")
-                    .withTimeoutSeconds(SECONDS).withNewClientConfig()
-                    .withUrl("https://" + place.host() + ":" + server.port() + "/")
-                    .withCaBundle(Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII)))
-                    .endClientConfig().addNewRule().withOperations("CREATE")
-                    .withApiGroups(selection.apiVersion().substring(0, Math.max(0, slash)))
-                    .withApiVersions(selection.apiVersion().substring(slash + 1))
-                    .withResources(ApiKinds.plural(client, selection).orElseThrow()).endRule()
-                    .withNamespaceSelector(selection.namespaceSelector().map(BirthWebhook::selector)
-                            .orElseGet(() -> new LabelSelectorBuilder()
-                                    .withMatchLabels(Map.of("kubernetes.io/metadata.name", place.namespace()))
-                                    .build()));
-            selection.labelSelector().ifPresent(labels -> webhook.withObjectSelector(selector(labels)));
-            webhooks.add(webhook.build());
+            webhooks.add(webhook("kind-" + webhooks.size() + "." + place.name(), selection, authority));
         }
         return new MutatingWebhookConfigurationBuilder().withNewMetadata().withName(place.name()).endMetadata()
                 .withWebhooks(webhooks).build();
+    }
+
+    private MutatingWebhook webhook(String name, Selection selection, String authority) {
+        MutatingWebhook webhook = new MutatingWebhook();
+        webhook.setName(name);
+        webhook.setAdmissionReviewVersions(List.of("v1"));
+        webhook.setSideEffects("None");
+        webhook.setFailurePolicy("Ignore");
+        webhook.setTimeoutSeconds(TIMEOUT_SECONDS);
+        webhook.setClientConfig(clientConfig(authority));
+        webhook.setRules(List.of(creationOf(selection)));
+        webhook.setNamespaceSelector(namespacesOf(selection));
+        selection.labelSelector().ifPresent(labels -> webhook.setObjectSelector(selector(labels)));
+        return webhook;
+    }
+
+    private WebhookClientConfig clientConfig(String authority) {
+        String caBundle = Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII));
+        return new WebhookClientConfigBuilder().withUrl("https://" + place.host() + ":" + server.port() + "/")
+                .withCaBundle(caBundle).build();
+    }
+
+    private RuleWithOperations creationOf(Selection selection) {
+        // An apiVersion of the core group, such as v1, has no slash.
+        int slash = selection.apiVersion().indexOf('/');
+        String group = slash < 0 ? "" : selection.apiVersion().substring(0, slash);
+        String version = selection.apiVersion().substring(slash + 1);
+        return new RuleWithOperationsBuilder().withOperations("CREATE").withApiGroups(group).withApiVersions(version)
+                .withResources(ApiKinds.plural(client, selection).orElseThrow()).build();
+    }
+
+    /** Without a selector, only the ShardConfig's own namespace. */
+    private LabelSelector namespacesOf(Selection selection) {
+        if (selection.namespaceSelector().isPresent()) {
+            return selector(selection.namespaceSelector().get());
+        }
+        return new LabelSelectorBuilder().withMatchLabels(Map.of("kubernetes.io/metadata.name", place.namespace()))
+                .build();
     }
 
     private static LabelSelector selector(Affinity.Selector selector) {
