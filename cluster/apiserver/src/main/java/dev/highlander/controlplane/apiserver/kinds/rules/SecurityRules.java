@@ -36,8 +36,7 @@ final class SecurityRules {
                 }
             }
         }
-        profile(context, "seccompProfile", path, problems);
-        profile(context, "appArmorProfile", path, problems);
+        profiles(context, path, problems);
     }
 
     static void pod(ObjectNode spec, boolean template, FieldPath path, Problems problems) {
@@ -70,8 +69,7 @@ final class SecurityRules {
         Check.oneOfIfGiven(context, "fsGroupChangePolicy", here, problems, FS_GROUP_POLICIES);
         Check.oneOfIfGiven(context, "supplementalGroupsPolicy", here, problems, List.of("Merge", "Strict"));
         Check.oneOfIfGiven(context, "seLinuxChangePolicy", here, problems, List.of("Recursive"));
-        profile(context, "seccompProfile", here, problems);
-        profile(context, "appArmorProfile", here, problems);
+        profiles(context, here, problems);
     }
 
     /** An unmasked /proc needs a user namespace, and block devices rule one out. */
@@ -103,28 +101,46 @@ final class SecurityRules {
         }
     }
 
-    private static void profile(ObjectNode context, String field, FieldPath path, Problems problems) {
-        if (!(context.get(field) instanceof ObjectNode profile)) {
-            return;
+    private static void profiles(ObjectNode context, FieldPath path, Problems problems) {
+        if (context.get("seccompProfile") instanceof ObjectNode profile) {
+            seccompProfile(profile, path.field("seccompProfile"), problems);
         }
-        FieldPath here = path.field(field);
-        if (!Check.oneOf(profile, "type", here, problems, PROFILE_TYPES) && !field.startsWith("sec")) {
-            return;
+        if (context.get("appArmorProfile") instanceof ObjectNode profile) {
+            appArmorProfile(profile, path.field("appArmorProfile"), problems);
         }
-        boolean local = Tree.text(profile, "type").equals("Localhost");
+    }
+
+    /** Its {@code localhostProfile} is a relative path, and is checked even if the type is invalid. */
+    private static void seccompProfile(ObjectNode profile, FieldPath path, Problems problems) {
+        Check.oneOf(profile, "type", path, problems, PROFILE_TYPES);
         String file = Tree.text(profile, "localhostProfile");
-        if (local && (field.startsWith("sec") ? !profile.has("localhostProfile") : file.isEmpty())) {
-            problems.required(here.field("localhostProfile"),
-                    "must be set when " + (field.startsWith("sec") ? "seccomp" : "AppArmor")
-                            + " type is Localhost");
-        } else if (!local && Tree.has(profile, "localhostProfile")) {
-            problems.invalid(here.field("localhostProfile"), file,
-                    "can only be set when " + (field.startsWith("sec") ? "seccomp" : "AppArmor")
-                            + " type is Localhost");
-        } else if (local && field.startsWith("sec")) {
-            VolumeRules.descending(file, here.field("localhostProfile"), problems);
-        } else if (!file.equals(file.strip())) {
-            problems.invalid(here.field("localhostProfile"), file, "must not be padded with whitespace");
+        FieldPath here = path.field("localhostProfile");
+        if (!Tree.text(profile, "type").equals("Localhost")) {
+            if (Tree.has(profile, "localhostProfile")) {
+                problems.invalid(here, file, "can only be set when seccomp type is Localhost");
+            }
+        } else if (!profile.has("localhostProfile")) {
+            problems.required(here, "must be set when seccomp type is Localhost");
+        } else {
+            VolumeRules.descending(file, here, problems);
+        }
+    }
+
+    /** Its {@code localhostProfile} is a name, and is checked only if the type is valid. */
+    private static void appArmorProfile(ObjectNode profile, FieldPath path, Problems problems) {
+        if (!Check.oneOf(profile, "type", path, problems, PROFILE_TYPES)) {
+            return;
+        }
+        String name = Tree.text(profile, "localhostProfile");
+        FieldPath here = path.field("localhostProfile");
+        if (!Tree.text(profile, "type").equals("Localhost")) {
+            if (Tree.has(profile, "localhostProfile")) {
+                problems.invalid(here, name, "can only be set when AppArmor type is Localhost");
+            }
+        } else if (name.isEmpty()) {
+            problems.required(here, "must be set when AppArmor type is Localhost");
+        } else if (!name.equals(name.strip())) {
+            problems.invalid(here, name, "must not be padded with whitespace");
         }
     }
 
