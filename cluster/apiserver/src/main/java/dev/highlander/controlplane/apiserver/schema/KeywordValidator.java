@@ -7,7 +7,6 @@ import dev.highlander.controlplane.apiserver.schema.FieldProblem.Kind;
 import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,18 +21,25 @@ final class KeywordValidator {
     private static final double ROUNDING = 1e-9;
 
     private final List<Failure> failures = new ArrayList<>();
-    /** A measure of how much was checked. Of several failed alternatives, Kubernetes shows the one that scores highest. */
-    private int score;
+    /** How far the value has matched its schema, counted as Kubernetes does. Only {@link #closestMatch} depends on it. */
+    private int checksMade;
 
     /** The path is relative to the value at which validation began. */
     private record Failure(Kind kind, FieldPath path, String message) {}
+
+    /** The outcome of one alternative. */
+    private record Result(List<Failure> failures, int checksMade) {
+        boolean isValid() {
+            return failures.isEmpty();
+        }
+    }
 
     private KeywordValidator() {}
 
     /** Messages name fields by their path from {@code root}. */
     static void validate(Correlation value, FieldPath root, Problems problems) {
         KeywordValidator validator = new KeywordValidator();
-        validator.value(value, FieldPath.ROOT);
+        validator.checkValue(value, FieldPath.ROOT);
         validator.failures.stream().map(failure -> {
             String below = failure.path.toString();
             String field = below.isEmpty() ? root.toString() : root.field(below).toString();
@@ -42,37 +48,37 @@ final class KeywordValidator {
                 .forEach(problem -> problems.add(problem.kind(), FieldPath.of(problem.field()), problem.message()));
     }
 
-    private void value(Correlation at, FieldPath path) {
+    private void checkValue(Correlation at, FieldPath path) {
         int before = failures.size();
         SchemaNode schema = (SchemaNode) at.schema();
         JsonNode value = at.value();
-        type(schema, value, path);
+        checkType(schema, value, path);
         if (!value.isNull()) {
-            junctors(schema.rules(), value, path);
-            score++;
+            checkJunctors(schema.rules(), value, path);
+            checksMade++;
         }
         switch (value.getNodeType()) {
-            case STRING -> text(schema, value, path);
-            case NUMBER -> number(schema, value, path);
-            case ARRAY -> array(schema, at, path);
-            case OBJECT -> object(schema, at, path);
+            case STRING -> checkString(schema, value, path);
+            case NUMBER -> checkNumber(schema, value, path);
+            case ARRAY -> checkArray(schema, at, path);
+            case OBJECT -> checkObject(schema, at, path);
             case BOOLEAN, NULL, BINARY, MISSING, POJO -> {
                 // no keywords of their own
             }
         }
-        allowed(schema.rules().allowed(), value, path);
+        checkEnum(schema.rules().allowed(), value, path);
         if (failures.size() > before && at.isUnchanged()) {
             failures.subList(before, failures.size()).clear();
         }
     }
 
-    private void type(SchemaNode schema, JsonNode value, FieldPath path) {
+    private void checkType(SchemaNode schema, JsonNode value, FieldPath path) {
         boolean typed = schema.type() != Schema.Type.ANY;
         boolean formatted = Formats.isKnown(schema.format());
         if (!typed && !formatted) {
             return;
         }
-        score++;
+        checksMade++;
         String wanted = schema.type() == Schema.Type.INT_OR_STRING ? "integer,string" : schema.type().word();
         boolean numeric = wanted.startsWith("integer") || wanted.equals("number");
         if (value.isNull()) {
@@ -80,7 +86,7 @@ final class KeywordValidator {
                 wrongType(path, wanted, "null");
             }
         } else if (hasType(schema, value) || (formatted && !numeric && (value.isTextual() || value.isArray()))) {
-            score++;
+            checksMade++;
         } else if (formatted && !value.isTextual() && !value.isArray()) {
             wrongType(path, schema.format(), value.isNumber() ? GoSyntax.type(value) : "");
         } else {
@@ -117,66 +123,84 @@ final class KeywordValidator {
         };
     }
 
-    private void junctors(ValueRules rules, JsonNode value, FieldPath path) {
+    private void checkJunctors(ValueRules rules, JsonNode value, FieldPath path) {
         if (!rules.anyOf().isEmpty()) {
-            List<KeywordValidator> results = each(rules.anyOf(), value, path);
-            if (valid(results) == 0) {
-                junctorFailed(path, "must validate at least one schema (anyOf)");
-            }
-            include(best(results));
+            checkAnyOf(validateEach(rules.anyOf(), value, path), path);
         }
         if (!rules.oneOf().isEmpty()) {
-            List<KeywordValidator> results = each(rules.oneOf(), value, path);
-            long valid = valid(results);
-            if (valid != 1) {
-                junctorFailed(path, "must validate one and only one schema (oneOf). "
-                        + (valid == 0 ? "Found none valid" : "Found " + valid + " valid alternatives"));
-            }
-            if (valid <= 1) {
-                include(best(results));
-            }
+            checkOneOf(validateEach(rules.oneOf(), value, path), path);
         }
         if (!rules.allOf().isEmpty()) {
-            List<KeywordValidator> results = each(rules.allOf(), value, path);
-            results.forEach(this::include);
-            if (valid(results) < results.size()) {
-                junctorFailed(path,
-                        "must validate all the schemas (allOf)" + (valid(results) == 0 ? ". None validated" : ""));
-            }
+            checkAllOf(validateEach(rules.allOf(), value, path), path);
         }
         Schema not = rules.not();
-        if (not != null && valid(each(List.of(not), value, path)) == 1) {
+        if (not != null && validateAlternative(not, value, path).isValid()) {
             junctorFailed(path, "must not validate the schema (not)");
         }
     }
 
-    /** Validates each alternative of allOf, anyOf, oneOf or not, without ratcheting. */
-    private static List<KeywordValidator> each(List<Schema> alternatives, JsonNode value, FieldPath path) {
-        return alternatives.stream().map(alternative -> {
-            KeywordValidator result = new KeywordValidator();
-            result.value(new Correlation(alternative, value, null), path);
-            return result;
-        }).toList();
+    private void checkAnyOf(List<Result> results, FieldPath path) {
+        if (countValid(results) == 0) {
+            junctorFailed(path, "must validate at least one schema (anyOf)");
+        }
+        include(closestMatch(results));
     }
 
-    private static long valid(List<KeywordValidator> results) {
-        return results.stream().filter(result -> result.failures.isEmpty()).count();
+    private void checkOneOf(List<Result> results, FieldPath path) {
+        long valid = countValid(results);
+        if (valid != 1) {
+            junctorFailed(path, "must validate one and only one schema (oneOf). "
+                    + (valid == 0 ? "Found none valid" : "Found " + valid + " valid alternatives"));
+        }
+        if (valid <= 1) {
+            include(closestMatch(results));
+        }
     }
 
-    /** The first that is valid, or else the first with the highest score. */
-    private static KeywordValidator best(List<KeywordValidator> results) {
-        return results.stream().sorted(
-                Comparator.comparingInt(result -> result.failures.isEmpty() ? Integer.MIN_VALUE : -result.score))
-                .findFirst().orElseThrow();
+    private void checkAllOf(List<Result> results, FieldPath path) {
+        results.forEach(this::include);
+        long valid = countValid(results);
+        if (valid < results.size()) {
+            junctorFailed(path, "must validate all the schemas (allOf)" + (valid == 0 ? ". None validated" : ""));
+        }
     }
 
-    private void include(KeywordValidator result) {
+    private static List<Result> validateEach(List<Schema> alternatives, JsonNode value, FieldPath path) {
+        return alternatives.stream().map(alternative -> validateAlternative(alternative, value, path)).toList();
+    }
+
+    /** Validates one alternative of allOf, anyOf, oneOf or not. Its errors count even if the value is unchanged. */
+    private static Result validateAlternative(Schema alternative, JsonNode value, FieldPath path) {
+        KeywordValidator validator = new KeywordValidator();
+        validator.checkValue(new Correlation(alternative, value, null), path);
+        return new Result(validator.failures, validator.checksMade);
+    }
+
+    private static long countValid(List<Result> results) {
+        return results.stream().filter(Result::isValid).count();
+    }
+
+    /** The first valid alternative. If all have failed, Kubernetes shows the errors of the first with the most checks. */
+    private static Result closestMatch(List<Result> results) {
+        Result closest = results.getFirst();
+        for (Result result : results) {
+            if (result.isValid()) {
+                return result;
+            }
+            if (result.checksMade > closest.checksMade) {
+                closest = result;
+            }
+        }
+        return closest;
+    }
+
+    private void include(Result result) {
         failures.addAll(result.failures);
-        score += result.score;
+        checksMade += result.checksMade;
     }
 
     /** Reports only the first failure among maxLength, minLength and pattern. */
-    private void text(SchemaNode schema, JsonNode value, FieldPath path) {
+    private void checkString(SchemaNode schema, JsonNode value, FieldPath path) {
         String text = value.textValue();
         ValueRules rules = schema.rules();
         long length = rules.minLength() >= 0 || rules.maxLength() >= 0 ? text.codePointCount(0, text.length()) : 0;
@@ -190,31 +214,34 @@ final class KeywordValidator {
             invalid(path, value, "should match '" + pattern + "'");
         }
         if (Formats.isKnown(schema.format())) {
-            score++;
+            checksMade++;
             if (!Formats.matches(schema.format(), text)) {
                 wrongType(path, schema.format(), text);
             }
         }
     }
 
-    private void number(SchemaNode schema, JsonNode value, FieldPath path) {
+    private void checkNumber(SchemaNode schema, JsonNode value, FieldPath path) {
         ValueRules rules = schema.rules();
-        BigDecimal factor = limit(rules.multipleOf(), value);
+        BigDecimal factor = effectiveLimit(rules.multipleOf(), value);
         if (factor != null && factor.signum() <= 0) {
-            fail(Kind.INVALID, path, "Invalid value: " + shown(factor, value) + ": factor MultipleOf declared for "
-                    + path + " must be positive: " + shown(factor, value));
+            fail(Kind.INVALID, path,
+                    "Invalid value: " + formatLimit(factor, value) + ": factor MultipleOf declared for "
+                            + path + " must be positive: " + formatLimit(factor, value));
         } else if (factor != null && !isMultiple(value, factor)) {
-            invalid(path, value, "should be a multiple of " + shown(factor, value));
+            invalid(path, value, "should be a multiple of " + formatLimit(factor, value));
         }
-        BigDecimal least = limit(rules.minimum(), value);
+        BigDecimal least = effectiveLimit(rules.minimum(), value);
         if (least != null && value.decimalValue().compareTo(least) < (rules.exclusiveMinimum() ? 1 : 0)) {
             invalid(path, value,
-                    "should be greater than " + (rules.exclusiveMinimum() ? "" : "or equal to ") + shown(least, value));
+                    "should be greater than " + (rules.exclusiveMinimum() ? "" : "or equal to ")
+                            + formatLimit(least, value));
         }
-        BigDecimal most = limit(rules.maximum(), value);
+        BigDecimal most = effectiveLimit(rules.maximum(), value);
         if (most != null && value.decimalValue().compareTo(most) > (rules.exclusiveMaximum() ? -1 : 0)) {
             invalid(path, value,
-                    "should be less than " + (rules.exclusiveMaximum() ? "" : "or equal to ") + shown(most, value));
+                    "should be less than " + (rules.exclusiveMaximum() ? "" : "or equal to ")
+                            + formatLimit(most, value));
         }
     }
 
@@ -227,35 +254,35 @@ final class KeywordValidator {
     }
 
     /** Kubernetes compares an integer with the limit's integral part, so 0 satisfies {@code minimum: 0.5}. */
-    private static @Nullable BigDecimal limit(@Nullable BigDecimal limit, JsonNode value) {
+    private static @Nullable BigDecimal effectiveLimit(@Nullable BigDecimal limit, JsonNode value) {
         return limit != null && value.isIntegralNumber() ? new BigDecimal(limit.toBigInteger()) : limit;
     }
 
-    private static String shown(BigDecimal limit, JsonNode value) {
+    private static String formatLimit(BigDecimal limit, JsonNode value) {
         return value.isIntegralNumber() ? limit.toPlainString() : GoSyntax.plain(limit.doubleValue());
     }
 
-    private void array(SchemaNode schema, Correlation at, FieldPath path) {
+    private void checkArray(SchemaNode schema, Correlation at, FieldPath path) {
         JsonNode array = at.value();
         SchemaNode items = schema.items();
         for (int i = 0; items != null && i < array.size(); i++) {
-            value(at.item(i, items), path.index(i));
+            checkValue(at.item(i, items), path.index(i));
         }
         ValueRules rules = schema.rules();
-        size(array.size(), rules.minItems(), rules.maxItems(), "items", path);
+        checkSize(array.size(), rules.minItems(), rules.maxItems(), "items", path);
         if (rules.uniqueItems() && array.valueStream().distinct().count() < array.size()) {
             invalid(path, array, "shouldn't contain duplicates");
         }
     }
 
-    private void object(SchemaNode schema, Correlation at, FieldPath path) {
+    private void checkObject(SchemaNode schema, Correlation at, FieldPath path) {
         JsonNode object = at.value();
-        size(object.size(), schema.rules().minProperties(), schema.rules().maxProperties(), "properties", path);
+        checkSize(object.size(), schema.rules().minProperties(), schema.rules().maxProperties(), "properties", path);
         // In the order of names, so that the same object always gets the same response.
         object.propertyStream().map(Map.Entry::getKey).sorted().forEach(name -> {
             SchemaNode inner = schema.declared(name);
             if (inner != null) {
-                value(at.field(name, inner), path.field(name));
+                checkValue(at.field(name, inner), path.field(name));
             }
         });
         for (String name : schema.required()) {
@@ -266,7 +293,7 @@ final class KeywordValidator {
     }
 
     /** Either bound may be -1. */
-    private void size(int size, long least, long most, String unit, FieldPath path) {
+    private void checkSize(int size, long least, long most, String unit, FieldPath path) {
         if (size < least) {
             invalid(path, IntNode.valueOf(size), "should have at least " + least + " " + unit);
         }
@@ -276,7 +303,7 @@ final class KeywordValidator {
         }
     }
 
-    private void allowed(List<JsonNode> allowed, JsonNode value, FieldPath path) {
+    private void checkEnum(List<JsonNode> allowed, JsonNode value, FieldPath path) {
         if (!allowed.isEmpty() && allowed.stream().noneMatch(candidate -> matches(candidate, value))) {
             fail(Kind.NOT_SUPPORTED, path, "Unsupported value: " + GoSyntax.badValue(value) + ": supported values: "
                     + allowed.stream().map(one -> GoSyntax.quote(one.isTextual() ? one.textValue() : one.toString()))
