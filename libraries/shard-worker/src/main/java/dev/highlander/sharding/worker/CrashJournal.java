@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *     deaths.
  * </ol>
  *
+ * <p>Say that slots 1 and 2 are {@link #recovering}, and a suspect lies in slot 7. The {@link #requiredSlots} are then 1, 2
+ * and 7. Once slot 1 has recovered they are 2 and 7, but the {@code storedSlots} have slot 1 until the next write.
+ *
  * <p>{@link #begin} and {@link #end} are thread-safe; the rest is for the reporting thread.
  */
 final class CrashJournal {
@@ -46,9 +49,10 @@ final class CrashJournal {
     private final Map<Key, Failure> inFlight = new ConcurrentHashMap<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong requests = new AtomicLong();
+    /** The slots in which every task is recorded. Elsewhere only suspects are. */
     private volatile SlotSet recovering = SlotSet.NONE;
-    /** The slots that the stored journal may cover. */
-    private volatile SlotSet written = SlotSet.NONE;
+    /** What the stored journal may cover. After a failed write, that is the slots of both the old and the new journal. */
+    private volatile SlotSet storedSlots = SlotSet.NONE;
     /** The last request that a write has served. Guarded by this. */
     private long served;
 
@@ -63,15 +67,15 @@ final class CrashJournal {
         return recovering;
     }
 
-    /** The recovering slots and the slots of suspects. */
-    SlotSet slots() {
+    /** What the journal should cover: the recovering slots and the slots of suspects. */
+    SlotSet requiredSlots() {
         return recovering.plus(SlotSet.of(failures.suspects().stream().mapToInt(Failure::slot)));
     }
 
     /** Records the tasks of these slots from now on. */
     void recover(SlotSet slots) {
         recovering = recovering.plus(slots);
-        if (!written.containsAll(slots())) {
+        if (!storedSlots.containsAll(requiredSlots())) {
             write();
         }
     }
@@ -96,7 +100,7 @@ final class CrashJournal {
     /** Removes slots that are handed over gracefully, so that their next owner does not find them in the journal. */
     void release(SlotSet slots) {
         recovering = recovering.minus(slots);
-        if (written.intersects(slots)) {
+        if (storedSlots.intersects(slots)) {
             write();
         }
     }
@@ -105,15 +109,21 @@ final class CrashJournal {
     void trim(SlotSet recovered) {
         recovering = recovering.minus(recovered);
         failures.recovered(recovered);
-        if (!written.equals(slots())) {
-            changed(false);
+        if (!storedSlots.equals(requiredSlots())) {
+            writeSoon();
         }
     }
 
     private void changed(boolean urgent) {
         if (urgent) {
             write();
-        } else if (scheduled.compareAndSet(false, true)) {
+        } else {
+            writeSoon();
+        }
+    }
+
+    private void writeSoon() {
+        if (scheduled.compareAndSet(false, true)) {
             var ignored = time.after(WRITE_DELAY,
                     () -> Thread.ofVirtual().name("shard-crash-journal").start(this::writeInBackground));
         }
@@ -140,9 +150,9 @@ final class CrashJournal {
             List<Failure> entries = Stream.concat(failures.suspects().stream(), inFlight.values().stream()).toList();
             SlotSet recorded = recovering;
             SlotSet slots = recorded.plus(SlotSet.of(entries.stream().mapToInt(Failure::slot)));
-            written = written.plus(slots);
+            storedSlots = storedSlots.plus(slots);
             store.write(slots, new Failures.Stored(entries, recorded.ranges()));
-            written = slots;
+            storedSlots = slots;
             served = upTo;
         }
     }

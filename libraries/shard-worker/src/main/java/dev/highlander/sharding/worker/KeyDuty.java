@@ -168,7 +168,7 @@ final class KeyDuty implements Duty {
 
     @Override
     public SlotSet recovering() {
-        return journal.slots();
+        return journal.requiredSlots();
     }
 
     @Override
