@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  * What one receiver has yet to get, and when it is sent. Pure.
  *
  * @param batch how many of the first entries form the current message, which keeps its content and id through retries
+ * @param notBefore the earliest time of the next request, in epoch seconds like all times here
+ * @param failures how many requests in a row are to be retried
  * @param error why the last request failed; empty if it succeeded
  */
 public record Outbox(List<Entry> entries, int batch, long notBefore, int failures, String error, Dropped dropped) {
@@ -49,9 +51,9 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
     Outbox add(Receiver receiver, Notice notice, long now) {
         Entry entry = new Entry(
                 receiver.includeOutput() && entries.size() < MAX_OUTPUTS ? notice : notice.withoutOutput(), now);
-        return new Outbox(Stream.concat(entries.stream(), Stream.of(entry)).toList(), batch,
-                entries.isEmpty() && !receiver.isPing() ? Math.max(notBefore, now + GATHER) : notBefore, failures,
-                error, dropped);
+        Outbox longer = withEntries(Stream.concat(entries.stream(), Stream.of(entry)).toList());
+        boolean beginsToGather = entries.isEmpty() && !receiver.isPing();
+        return beginsToGather ? longer.withNotBefore(Math.max(notBefore, now + GATHER)) : longer;
     }
 
     /** Appends the notices of another outbox that this one lacks. */
@@ -59,14 +61,14 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
         Map<String, Entry> byId = new LinkedHashMap<>();
         Stream.concat(entries.stream(), later.entries.stream())
                 .forEach(entry -> byId.putIfAbsent(entry.notice.id(), entry));
-        return new Outbox(List.copyOf(byId.values()), batch, notBefore, failures, error, dropped);
+        return withEntries(List.copyOf(byId.values()));
     }
 
     /** Drops what is too old or too much, and forms a message if one is due. Not while a request is in flight. */
     Outbox prepare(Receiver receiver, long now) {
         List<Entry> current = receiver.isPing() ? newestOfEachWorkload() : entries;
         if (current.size() < entries.size()) {
-            return new Outbox(current, 0, notBefore, failures, error, dropped).prepare(receiver, now);
+            return withEntries(current).withBatch(0).prepare(receiver, now);
         }
         int expired = (int) entries.stream().takeWhile(entry -> now - entry.queued > RETENTION).count();
         if (expired > 0) {
@@ -76,9 +78,11 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
             return drop(entries.size() - MAX_ENTRIES, "more than " + MAX_ENTRIES + " were waiting", now)
                     .prepare(receiver, now);
         }
-        int size = receiver.isPing() ? Math.min(1, entries.size()) : entries.size();
-        return new Outbox(entries, batch == 0 && now >= notBefore ? size : batch, notBefore, failures, error,
-                now - dropped.time > DAY ? Dropped.NONE : dropped);
+        Outbox prepared = now - dropped.time > DAY ? withDropped(Dropped.NONE) : this;
+        if (batch == 0 && now >= notBefore) {
+            return prepared.withBatch(receiver.isPing() ? Math.min(1, entries.size()) : entries.size());
+        }
+        return prepared;
     }
 
     /** The notices of the message to send now; empty if there is none. */
@@ -89,13 +93,14 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
     Outbox after(Receiver receiver, Delivery delivery, long now) {
         long next = receiver.isPing() ? now : now + INTERVAL;
         return switch (delivery.status()) {
-            case DELIVERED -> new Outbox(entries.stream().skip(batch).toList(), 0, next, 0, "", dropped);
-            case REJECTED ->
-                new Outbox(entries, batch, next, 0, delivery.error(), dropped).drop(batch, delivery.error(), now);
-            case RETRY -> new Outbox(entries, batch,
-                    now + Math.max(delivery.retryAfter(), FIRST_RETRY << Math.min(failures, MAX_DOUBLINGS)),
-                    failures + 1, delivery.error(), dropped);
+            case DELIVERED -> withoutFirst(batch).withFailures(0, "").withNotBefore(next);
+            case REJECTED -> drop(batch, delivery.error(), now).withFailures(0, delivery.error()).withNotBefore(next);
+            case RETRY -> withFailures(failures + 1, delivery.error()).withNotBefore(now + retryDelay(delivery));
         };
+    }
+
+    private long retryDelay(Delivery delivery) {
+        return Math.max(delivery.retryAfter(), FIRST_RETRY << Math.min(failures, MAX_DOUBLINGS));
     }
 
     /** A dead-man service takes a ping as the present state. The newest takes over the oldest's place and age, so that an outage still shows as overdue. */
@@ -108,7 +113,31 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
     }
 
     private Outbox drop(int count, String reason, long now) {
-        return new Outbox(entries.stream().skip(count).toList(), 0, notBefore, failures, error,
-                new Dropped(dropped.count + count, now, reason));
+        return withoutFirst(count).withDropped(new Dropped(dropped.count + count, now, reason));
+    }
+
+    /** That also ends the current message. */
+    private Outbox withoutFirst(int count) {
+        return withEntries(entries.stream().skip(count).toList()).withBatch(0);
+    }
+
+    private Outbox withEntries(List<Entry> entries) {
+        return new Outbox(entries, batch, notBefore, failures, error, dropped);
+    }
+
+    private Outbox withBatch(int batch) {
+        return new Outbox(entries, batch, notBefore, failures, error, dropped);
+    }
+
+    private Outbox withNotBefore(long notBefore) {
+        return new Outbox(entries, batch, notBefore, failures, error, dropped);
+    }
+
+    private Outbox withFailures(int failures, String error) {
+        return new Outbox(entries, batch, notBefore, failures, error, dropped);
+    }
+
+    private Outbox withDropped(Dropped dropped) {
+        return new Outbox(entries, batch, notBefore, failures, error, dropped);
     }
 }
