@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.HexFormat;
 import java.util.UUID;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -20,24 +19,18 @@ record Notice(String id, NoticeType type, String workload, long time, String cau
         @JsonSetter(nulls = Nulls.AS_EMPTY) String server) {
     private static final int MAX_CAUSE = 400;
     private static final int MAX_OUTPUT = 1000;
-    /** Where a cause goes on with output: that of a probe or a hook, or a termination message that version 0.6.0 has stored. */
-    private static final Pattern QUOTED_OUTPUT = Pattern.compile(
-            "(probe failed|Hook failed|exited with (?:code )?\\d+|ended by signal \\d+)( \\((?!StartError|ContainerCannotRun)\\w+\\))?: (?<output>.*)",
-            Pattern.DOTALL);
     private static final Pattern TIMESTAMP = Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[-+][\\d:]+) ",
             Pattern.MULTILINE);
 
     /** The lines of {@code log} begin with timestamps. */
     static Notice of(NoticeType type, String workload, long time, String cause, String log) {
-        String bareCause = cause;
+        CauseParts parts = CauseParts.of(cause);
         String output = TIMESTAMP.matcher(log).replaceAll("");
-        Matcher quoted = QUOTED_OUTPUT.matcher(cause);
-        if (quoted.find()) {
-            bareCause = cause.substring(0, quoted.start("output") - ": ".length());
-            output = output.stripTrailing() + "\n" + quoted.group("output");
+        if (parts.output().isPresent()) {
+            output = output.stripTrailing() + "\n" + parts.output().get();
         }
         return new Notice(digest(type + workload + time + cause), type, workload, time,
-                PlainText.head(PlainText.clean(bareCause).replace('\n', ' '), MAX_CAUSE),
+                PlainText.head(PlainText.clean(parts.summary()).replace('\n', ' '), MAX_CAUSE),
                 PlainText.headAndTail(PlainText.clean(output), MAX_OUTPUT), "");
     }
 
