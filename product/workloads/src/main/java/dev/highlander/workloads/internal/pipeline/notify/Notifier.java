@@ -51,7 +51,7 @@ public final class Notifier {
     private final Map<String, String> ambiguous = new TreeMap<>();
     /** What this term has stored. Its first write is never skipped, because that may move the record. */
     private Optional<NotificationState> stored = Optional.empty();
-    private long enabled;
+    private long enabledAt;
     private long scanned;
     private long saveNotBefore;
 
@@ -77,7 +77,7 @@ public final class Notifier {
     public Status tick(Sender sender, Map<ServerProblem, String> problems) {
         List<Receiver> receivers = sender.settings().receivers();
         long now = clock.instant().getEpochSecond();
-        if (enabled == 0) {
+        if (enabledAt == 0) {
             load(now);
         }
         if (Math.abs(now - scanned) >= SCAN_SECONDS) {
@@ -101,7 +101,7 @@ public final class Notifier {
             marks.putAll(state.marks());
             dispatcher.restore(state.outboxes());
         });
-        enabled = found.map(NotificationState::enabled).orElse(now);
+        enabledAt = found.map(NotificationState::enabledAt).orElse(now);
     }
 
     private void scan(NotificationConfig settings, long now) {
@@ -135,7 +135,7 @@ public final class Notifier {
         WorkloadMark mark = marks.getOrDefault(name, WorkloadMark.NONE);
         Observation seen = observer.observe(key, mark, () -> receivers.stream().anyMatch(Receiver::includeOutput)
                 && clock.instant().getEpochSecond() - now < LOG_SECONDS, Instant.ofEpochSecond(now));
-        NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabled, now);
+        NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabledAt, now);
         enqueue(name, result, receivers, now);
         dispatcher.enqueue(AmbiguousNames.restrict(result), restricted, now);
     }
@@ -174,7 +174,7 @@ public final class Notifier {
     }
 
     private void save(long now) {
-        NotificationState state = new NotificationState(enabled, new TreeMap<>(marks), dispatcher.outboxes(),
+        NotificationState state = new NotificationState(enabledAt, new TreeMap<>(marks), dispatcher.outboxes(),
                 List.copyOf(misrouted), unmatched, new TreeMap<>(ambiguous));
         if (now < saveNotBefore || (saveNotBefore == 0 && stored.equals(Optional.of(state)))) {
             return;
