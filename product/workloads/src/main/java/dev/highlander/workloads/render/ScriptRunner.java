@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -16,19 +17,31 @@ import java.util.stream.Collectors;
 final class ScriptRunner {
     private static final String RUNNER = load();
     private static final Pattern POSIX_SHELL = Pattern.compile("(.*/)?(sh|ash|bash|dash)");
-    /** The program replaces the shell at once, so it gets signals by itself, and stays PID 1. */
-    private static final Pattern ONLY_EXEC = Pattern.compile("exec [^<>0-9\\n][^;&|\\n]*");
-    /** The kubelet turns {@code $$} into {@code $}. Before a parenthesis that is meant: it escapes a {@code $(VARIABLE)}. */
+    /** {@code exec >log} and {@code exec 2>&1} only redirect, and start no program. */
+    private static final String START_OF_PROGRAM = "[^<>0-9\\n]";
+    /** Nothing that separates commands: no list, pipeline or second line. */
+    private static final String REST_OF_COMMAND = "[^;&|\\n]*";
+    private static final Pattern ONLY_EXEC = Pattern.compile("exec " + START_OF_PROGRAM + REST_OF_COMMAND);
+    /** The shell's {@code $$}. Before a parenthesis it is the user's escape of a {@code $(VARIABLE)} instead. */
     private static final Pattern SHELL_PID = Pattern.compile("\\$\\$(?!\\()");
 
     private ScriptRunner() {}
 
     static void applyTo(Container main, Script script, boolean nodeSignalsAll) {
-        main.setArgs(script.args().stream().map(text -> SHELL_PID.matcher(text).replaceAll("$0$0")).toList());
-        if (!nodeSignalsAll && POSIX_SHELL.matcher(script.shell()).matches()
-                && !ONLY_EXEC.matcher(String.join("\n", script.commands()).strip()).matches()) {
+        main.setArgs(script.args().stream().map(ScriptRunner::escapeShellPid).toList());
+        if (!nodeSignalsAll && POSIX_SHELL.matcher(script.shell()).matches() && !isOnlyExec(script)) {
             main.setCommand(List.of(script.shell(), "-c", RUNNER, script.shell()));
         }
+    }
+
+    /** The kubelet turns each {@code $$} into {@code $}, so {@code kill $$} must be written as {@code kill $$$$}. */
+    private static String escapeShellPid(String text) {
+        return SHELL_PID.matcher(text).replaceAll(Matcher.quoteReplacement("$$$$"));
+    }
+
+    /** With a script such as {@code exec worker}, the program replaces the shell at once. It gets signals by itself, and stays PID 1. */
+    private static boolean isOnlyExec(Script script) {
+        return ONLY_EXEC.matcher(String.join("\n", script.commands()).strip()).matches();
     }
 
     private static String load() {
