@@ -18,6 +18,11 @@ public final class SharedAgent {
 
     private SharedAgent() {}
 
+    /** The init containers whose requests count against a node's capacity. */
+    public static List<Container> reservingInitContainers(PodSpec pod) {
+        return isUsedBy(pod) ? List.of() : requireNonNullElse(pod.getInitContainers(), List.<Container>of());
+    }
+
     /** Pod Security forbids {@code hostNetwork}, and thereby this. */
     public static boolean isUsedBy(PodSpec pod) {
         List<Container> inits = requireNonNullElse(pod.getInitContainers(), List.<Container>of());

@@ -36,10 +36,7 @@ final class PodResources {
         }
         Resources sidecars = Resources.NONE;
         Resources starting = Resources.NONE;
-        List<Container> inits = SharedAgent.isUsedBy(spec)
-                ? List.of()
-                : requireNonNullElse(spec.getInitContainers(), List.<Container>of());
-        for (Container container : inits) {
+        for (Container container : SharedAgent.reservingInitContainers(spec)) {
             Resources request = request(container, assume);
             if ("Always".equals(container.getRestartPolicy())) {
                 running = running.plus(request);

@@ -22,7 +22,6 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -136,11 +135,7 @@ public final class NodeFit {
     }
 
     private static BigDecimal reserved(Pod pod, String resource) {
-        if (SharedAgent.isUsedBy(pod.getSpec())) {
-            Pod withoutInit = new PodBuilder(pod).editSpec().withInitContainers(List.of()).endSpec().build();
-            return PodUsage.of(withoutInit, resource);
-        }
-        return PodUsage.of(pod, resource);
+        return PodUsage.of(pod, SharedAgent.reservingInitContainers(pod.getSpec()), resource);
     }
 
     /** Whether each required affinity term of a pod selects the pod itself or one of a node's pods. */
