@@ -33,6 +33,11 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class RemoteNodesTest {
     private static final Target WEB = new Target("default", "web", "main");
+    private static final Target ENDED = new Target("default", "ended", "main");
+    private static final Wanted ALL_STREAMS = new Wanted(true, true, true, false);
+    private static final Wanted WITHOUT_STDIN = new Wanted(false, true, true, false);
+    private static final Wanted WITHOUT_STDERR = new Wanted(true, true, false, false);
+    private static final long UNLIMITED = -1;
 
     private final EchoingNode node = new EchoingNode();
     private TestPki pki;
@@ -75,7 +80,8 @@ class RemoteNodesTest {
 
     @Test
     void execForwardsStreamsResizeAndExitCode() throws Exception {
-        try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), new Wanted(true, true, true, false))) {
+        // The node echoes stdin in upper case, reports a resize on stderr, and exits with the command's first word.
+        try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), ALL_STREAMS)) {
             assertThat(session.await(Duration.ZERO)).isEmpty();
             session.resize(80, 24);
             session.input().write("words".getBytes(UTF_8));
@@ -88,14 +94,15 @@ class RemoteNodesTest {
 
     @Test
     void aSignalReturnsThePidOrTheNodesRefusal() throws Exception {
-        assertThat(nodes.signal("node-a", WEB, "WINCH")).isEqualTo(5);
-        assertThatThrownBy(() -> nodes.signal("node-a", new Target("default", "ended", "main"), "HUP"))
+        long pidFromEchoingNode = "WINCH".length();
+        assertThat(nodes.signal("node-a", WEB, "WINCH")).isEqualTo(pidFromEchoingNode);
+        assertThatThrownBy(() -> nodes.signal("node-a", ENDED, "HUP"))
                 .isInstanceOf(NotRunningException.class).hasMessage("its command is not running");
     }
 
     @Test
     void aSessionThatIsClosedEndsItsCommand() throws Exception {
-        Session session = nodes.attach("node-a", WEB, new Wanted(true, true, false, false));
+        Session session = nodes.attach("node-a", WEB, WITHOUT_STDERR);
         session.close();
         assertThat(node.abandoned.get(60, TimeUnit.SECONDS)).isTrue();
     }
@@ -113,8 +120,7 @@ class RemoteNodesTest {
     @Test
     void logsComeWithTheirOptions() throws Exception {
         Instant since = Instant.parse("2026-01-02T03:04:05Z");
-        try (InputStream log = nodes.log("node-a",
-                new LogRequest("default", "web", "main", false, false, false, since, null, 7, -1))) {
+        try (InputStream log = nodes.log("node-a", lastLines(7, since))) {
             assertThat(log.readAllBytes()).asString(UTF_8).isEqualTo("node-a 7 " + since);
         }
     }
@@ -126,11 +132,10 @@ class RemoteNodesTest {
 
     @Test
     void passesOnTheNodesErrorMessages() {
-        assertThatThrownBy(() -> nodes.exec("node-a", new Target("default", "ended", "main"), List.of("0"),
-                new Wanted(false, true, true, false))).isInstanceOf(NotRunningException.class)
+        assertThatThrownBy(() -> nodes.exec("node-a", ENDED, List.of("0"), WITHOUT_STDIN))
+                .isInstanceOf(NotRunningException.class)
                 .hasMessage("container \"main\" is not running");
-        assertThatThrownBy(() -> nodes.log("node-a",
-                new LogRequest("default", "web", "main", false, true, false, null, null, -1, -1)))
+        assertThatThrownBy(() -> nodes.log("node-a", previousLog()))
                 .isInstanceOf(NoSuchLogException.class).hasMessageContaining("previous terminated container");
         assertThatThrownBy(() -> nodes.connect("node-b", "default", "web", 80)).isInstanceOf(IOException.class)
                 .hasMessageContaining("no address is known for node node-b");
@@ -139,8 +144,18 @@ class RemoteNodesTest {
     @Test
     void onlyTheApiServerMayComeIn() throws Exception {
         try (RemoteNodes others = nodesAs("system:node:node-b")) {
-            assertThatThrownBy(() -> others.exec("node-a", WEB, List.of("0"), new Wanted(false, true, true, false)))
+            assertThatThrownBy(() -> others.exec("node-a", WEB, List.of("0"), WITHOUT_STDIN))
                     .isInstanceOf(IOException.class).hasMessageContaining("system:node:node-b may not use this node");
         }
+    }
+
+    private static LogRequest lastLines(long lines, Instant since) {
+        return new LogRequest(WEB.namespace(), WEB.pod(), WEB.container(), /* follow= */ false, /* previous= */ false,
+                /* timestamps= */ false, since, null, lines, UNLIMITED);
+    }
+
+    private static LogRequest previousLog() {
+        return new LogRequest(WEB.namespace(), WEB.pod(), WEB.container(), /* follow= */ false, /* previous= */ true,
+                /* timestamps= */ false, null, null, UNLIMITED, UNLIMITED);
     }
 }
