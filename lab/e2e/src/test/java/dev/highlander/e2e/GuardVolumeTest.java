@@ -28,7 +28,17 @@ class GuardVolumeTest {
     private static final String LOST = "lost";
     private static final String FINALIZER = "external-attacher/test";
     private static final String CONTROLLER = "--as=system:serviceaccount:" + NAMESPACE + "-system:" + NAMESPACE;
-    /** Each has a volume of its name. That of "shared" has another user, by another PersistentVolume; that of "vol-1" is in-tree, and in the catalogue. */
+    /**
+     * Each workload has a volume of its name.
+     *
+     * <ul>
+     * <li>fenced: its driver is in {@code fencingDrivers}, so it is detached early.
+     * <li>vol-1: an in-tree EBS volume, whose driver is in the catalogue, so it is detached early too.
+     * <li>shared: another pod on the lost node uses it through a second PersistentVolume, so it stays.
+     * <li>unlisted: its driver is not known to fence, so it stays.
+     * <li>fallback: like fenced, but its lease expires after the controller has lost the right to patch Nodes.
+     * </ul>
+     */
     private static final List<String> WORKLOADS = List.of("fenced", "vol-1", "shared", "unlisted", "fallback");
     private static final Map<String, String> DRIVERS = Map.of("vol-1", "ebs.csi.aws.com", "unlisted",
             "unlisted.example.com");
@@ -48,50 +58,76 @@ class GuardVolumeTest {
         try {
             startOnTheNodeThatIsLost(release);
             theControllerCanOnlyRemoveListedVolumesFromANode();
-            cluster.kubectl("uncordon " + Cluster.NODE);
-            cluster.kubectl("cordon " + LOST);
-            holdLeaseOnce("unlisted");
-            expire(List.of("fenced", "vol-1", "shared"), this::beat);
-            setReady("True");
-            await("a kubelet that is alive is left to unmount").during(Duration.ofSeconds(15)).until(() -> {
-                beat();
-                return WORKLOADS.stream().noneMatch(this::isDetaching);
-            });
-
-            await("the driver is asked to detach").atMost(Duration.ofSeconds(30))
-                    .until(() -> isDetaching("fenced") && isDetaching("vol-1"));
-            assertThat(volumesInUse()).containsExactly(entry("shared"), entry("unlisted"), entry("fallback"));
-            assertThat(cluster.kubectl(
-                    "get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
-                    .isEqualTo(LOST + " " + LOST);
-            await("the driver's finalizer is respected, and the new pod waits").during(Duration.ofSeconds(5))
-                    .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty()
-                            && pod("fenced").orElseThrow().getSpec().getNodeName() == null);
-            removeFinalizer(attachment("fenced", LOST).orElseThrow());
-            await("the volume is attached to the new node").atMost(Duration.ofSeconds(30))
-                    .until(() -> attachment("fenced", Cluster.NODE).isPresent());
-
-            cluster.kubectl("delete clusterrolebinding volumes-system:volumes:volumes");
-            expire(List.of("fallback"), () -> {});
-            setReady("Unknown");
-            await("without the right, the attachment is deleted").atMost(Duration.ofSeconds(20))
-                    .until(() -> isDetaching("fallback"));
-            assertThat(volumesInUse()).contains(entry("fallback"));
-
-            assertThat(List.of("shared", "unlisted")).noneMatch(this::isDetaching)
-                    .allMatch(name -> attachment(name, Cluster.NODE).isEmpty());
-            assertThat(pod("unlisted").orElseThrow().getSpec().getNodeName()).isEqualTo(LOST);
-            assertThat(cluster.kubectl("get wlp unlisted -o jsonpath={.status.conditions} -n " + NAMESPACE))
-                    .contains("UnfencedVolume");
-            assertThat(cluster.kubectl("get node " + LOST + " -o jsonpath={.spec.taints}"))
-                    .doesNotContain("out-of-service");
+            expireLeasesWhileTheKubeletLives();
+            nothingIsDetachedWhileTheKubeletLives();
+            fencedVolumesAreDetachedOnceTheKubeletIsSilent();
+            theNewPodWaitsUntilTheDriverHasDetached();
+            withoutTheRightToPatchNodesTheAttachmentIsDeleted();
+            sharedAndUnlistedVolumesHaveStayed();
         } finally {
-            cluster.kubectl("delete wlp,pods --all --force --wait=false -n " + NAMESPACE);
-            cluster.kubectl("delete node --ignore-not-found " + LOST);
-            cluster.kubectl("delete lease --ignore-not-found -n kube-node-lease " + LOST);
-            cluster.client().resources(VolumeAttachment.class).list().getItems().forEach(this::removeFinalizer);
-            cluster.kubectl("delete volumeattachments,csidrivers --all");
+            cleanUp();
         }
+    }
+
+    private void expireLeasesWhileTheKubeletLives() {
+        cluster.kubectl("uncordon " + Cluster.NODE);
+        cluster.kubectl("cordon " + LOST);
+        holdLeaseOnce("unlisted");
+        expire(List.of("fenced", "vol-1", "shared"), this::renewKubeletsLease);
+    }
+
+    private void nothingIsDetachedWhileTheKubeletLives() {
+        setReady("True");
+        await("a kubelet that is alive is left to unmount").during(Duration.ofSeconds(15)).until(() -> {
+            renewKubeletsLease();
+            return WORKLOADS.stream().noneMatch(this::isDetaching);
+        });
+    }
+
+    /** The kubelet falls silent because nothing renews its Lease from here on. */
+    private void fencedVolumesAreDetachedOnceTheKubeletIsSilent() {
+        await("the driver is asked to detach").atMost(Duration.ofSeconds(30))
+                .until(() -> isDetaching("fenced") && isDetaching("vol-1"));
+        assertThat(volumesInUse()).containsExactly(entry("shared"), entry("unlisted"), entry("fallback"));
+        assertThat(cluster.kubectl(
+                "get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
+                .isEqualTo(LOST + " " + LOST);
+    }
+
+    private void theNewPodWaitsUntilTheDriverHasDetached() {
+        await("the driver's finalizer is respected, and the new pod waits").during(Duration.ofSeconds(5))
+                .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty()
+                        && pod("fenced").orElseThrow().getSpec().getNodeName() == null);
+        removeFinalizer(attachment("fenced", LOST).orElseThrow());
+        await("the volume is attached to the new node").atMost(Duration.ofSeconds(30))
+                .until(() -> attachment("fenced", Cluster.NODE).isPresent());
+    }
+
+    private void withoutTheRightToPatchNodesTheAttachmentIsDeleted() {
+        cluster.kubectl("delete clusterrolebinding volumes-system:volumes:volumes");
+        expire(List.of("fallback"), () -> {});
+        setReady("Unknown");
+        await("without the right, the attachment is deleted").atMost(Duration.ofSeconds(20))
+                .until(() -> isDetaching("fallback"));
+        assertThat(volumesInUse()).contains(entry("fallback"));
+    }
+
+    private void sharedAndUnlistedVolumesHaveStayed() {
+        assertThat(List.of("shared", "unlisted")).noneMatch(this::isDetaching)
+                .allMatch(name -> attachment(name, Cluster.NODE).isEmpty());
+        assertThat(pod("unlisted").orElseThrow().getSpec().getNodeName()).isEqualTo(LOST);
+        assertThat(cluster.kubectl("get wlp unlisted -o jsonpath={.status.conditions} -n " + NAMESPACE))
+                .contains("UnfencedVolume");
+        assertThat(cluster.kubectl("get node " + LOST + " -o jsonpath={.spec.taints}"))
+                .doesNotContain("out-of-service");
+    }
+
+    private void cleanUp() {
+        cluster.kubectl("delete wlp,pods --all --force --wait=false -n " + NAMESPACE);
+        cluster.kubectl("delete node --ignore-not-found " + LOST);
+        cluster.kubectl("delete lease --ignore-not-found -n kube-node-lease " + LOST);
+        cluster.client().resources(VolumeAttachment.class).list().getItems().forEach(this::removeFinalizer);
+        cluster.kubectl("delete volumeattachments,csidrivers --all");
     }
 
     private void theControllerCanOnlyRemoveListedVolumesFromANode() {
@@ -102,12 +138,16 @@ class GuardVolumeTest {
                 .hasMessageContaining("may change only");
         assertThatThrownBy(() -> patchAsController("{'op':'remove','path':'/status/volumesAttached'}"))
                 .hasMessageContaining("may change only");
-        assertThatThrownBy(() -> patchAsController("{'op':'remove','path':'/status/volumesInUse/3'}"))
+        assertThatThrownBy(() -> patchAsController(removalOf("unlisted")))
                 .hasMessageContaining("may only remove");
         assertThatThrownBy(
                 () -> patchAsController("{'op':'add','path':'/status/volumesInUse/-','value':'" + entry("new") + "'}"))
                 .hasMessageContaining("may only remove");
-        patchAsController("{'op':'remove','path':'/status/volumesInUse/0'}");
+        patchAsController(removalOf("fenced"));
+    }
+
+    private static String removalOf(String volume) {
+        return "{'op':'remove','path':'/status/volumesInUse/" + WORKLOADS.indexOf(volume) + "'}";
     }
 
     private void patchAsController(String operation) {
@@ -126,7 +166,7 @@ class GuardVolumeTest {
     }
 
     /** The node's clock is an hour behind, which must not make it look lost. */
-    private void beat() {
+    private void renewKubeletsLease() {
         Instant at = Instant.now().minusSeconds(3600);
         cluster.client().leases().inNamespace("kube-node-lease")
                 .resource(new LeaseBuilder().withNewMetadata().withName(LOST)
@@ -145,6 +185,14 @@ class GuardVolumeTest {
 
     private void startOnTheNodeThatIsLost(Release release) {
         cluster.kubectl("cordon " + Cluster.NODE);
+        registerTheNode(release);
+        createWorkloadsAndVolumes(release);
+        createOtherUserOfSharedVolume(release);
+        attachVolumesAsTheirDriverWould();
+    }
+
+    /** Its status lists the volumes as in use, in the order of {@link #WORKLOADS}. */
+    private void registerTheNode(Release release) {
         release.apply("""
                 apiVersion: v1
                 kind: Node
@@ -156,6 +204,9 @@ class GuardVolumeTest {
         patchStatus("{\"allocatable\":{\"cpu\":\"4\",\"memory\":\"4Gi\",\"pods\":\"9\"},\"volumesInUse\":" + WORKLOADS
                 .stream().map(name -> "\"" + entry(name) + "\"").toList() + "}");
         setReady("True");
+    }
+
+    private static void createWorkloadsAndVolumes(Release release) {
         WORKLOADS.forEach(name -> release
                 .apply("""
                         apiVersion: storage.k8s.io/v1
@@ -187,6 +238,9 @@ class GuardVolumeTest {
                                 ? "awsElasticBlockStore: {volumeID: 'aws://zone-a/NAME'}"
                                 : "csi: {driver: DRIVER, volumeHandle: NAME}")
                         .replace("DRIVER", DRIVERS.getOrDefault(name, DRIVER)).replace("NAME", name)));
+    }
+
+    private static void createOtherUserOfSharedVolume(Release release) {
         release.apply(
                 """
                         apiVersion: v1
@@ -208,6 +262,9 @@ class GuardVolumeTest {
                           containers: [{name: main, image: 'busybox:1.36', volumeMounts: [{name: data, mountPath: /data}]}]
                         """
                         .formatted(LOST));
+    }
+
+    private void attachVolumesAsTheirDriverWould() {
         await("pods and volumes are on that node").until(() -> {
             setReady("True");
             return WORKLOADS.stream().allMatch(name -> attachment(name, LOST).isPresent()
@@ -224,6 +281,7 @@ class GuardVolumeTest {
                         .size() == WORKLOADS.size());
     }
 
+    /** Plays an agent on the lost node that acquires the lease and never renews it. */
     private void holdLeaseOnce(String name) {
         cluster.kubectl("patch lease guard.process." + name + " --type=merge -n " + NAMESPACE, "-p", """
                 {"spec": {"holderIdentity": "%s-pod", "leaseDurationSeconds": 3},
