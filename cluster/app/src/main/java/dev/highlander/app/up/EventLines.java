@@ -10,14 +10,19 @@ import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the events, warnings, starts and exits of the user's workloads. Thread-safe. */
@@ -29,7 +34,6 @@ final class EventLines implements WorkloadListener {
     /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
-    private static final String POD = "Pod ";
     private static final int REMEMBERED = 1000;
 
     private final Output output;
@@ -38,7 +42,7 @@ final class EventLines implements WorkloadListener {
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
     /** Guarded by this. */
     private final Set<String> withIgnoredLimits = new HashSet<>();
-    private volatile @Nullable Informer<Pod> pods;
+    private final Map<String, Informer<? extends HasMetadata>> informersByKind = new ConcurrentHashMap<>();
 
     EventLines(Output output, InstantSource clock) {
         this.clock = clock;
@@ -55,7 +59,7 @@ final class EventLines implements WorkloadListener {
         Informers informers = new Informers();
         // Pods have whole seconds.
         Instant began = clock.instant().minusSeconds(1);
-        pods = informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+        Informer<Pod> pods = informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .handler(new ResourceEventHandler<Pod>() {
                     @Override
                     public void onAdd(Pod pod) {
@@ -73,6 +77,9 @@ final class EventLines implements WorkloadListener {
                         // The node reports the exits before it deletes a pod.
                     }
                 }).start();
+        informersByKind.put("Pod", pods);
+        informersByKind.put("CronJob",
+                informers.watch(client, CronJob.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER).start());
         return informers;
     }
 
@@ -80,14 +87,20 @@ final class EventLines implements WorkloadListener {
         if (!matters(event) || repeats(event)) {
             return;
         }
-        Pod pod = pods == null || !event.subject().startsWith(POD)
-                ? null
-                : pods.get(event.subject().substring(POD.length()));
-        if (pod == null || !HostProgram.isIn(pod.getSpec())) {
+        HasMetadata host = findHostProgram(event.subject());
+        if (host == null) {
             output.event(event);
         } else {
-            PodLines.ofHostProgram(event, pod).ifPresent(output::event);
+            PodLines.ofHostProgram(event, host).ifPresent(output::event);
         }
+    }
+
+    /** The pod or CronJob that a subject such as {@code Pod default/x} names; null unless it is a host program's. */
+    private @Nullable HasMetadata findHostProgram(String subject) {
+        String[] kindAndName = subject.split(" ", 2);
+        Informer<? extends HasMetadata> informer = informersByKind.get(kindAndName[0]);
+        HasMetadata object = informer == null ? null : informer.get(kindAndName[1]);
+        return object != null && HostProgram.isIn(PodTemplates.of(object).orElseThrow().getSpec()) ? object : null;
     }
 
     /** Prints a warning instead of the event that may follow it. A workload whose first object was rejected gets no event. */

@@ -8,7 +8,9 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
@@ -44,16 +46,17 @@ final class PodLines {
         return lines;
     }
 
-    /** Rewords an event of a host program's pod; empty if the pod's status gives that line. */
-    static Optional<EventView> ofHostProgram(EventView event, Pod pod) {
+    /** Rewords an event of a host program's pod or CronJob; empty if the pod's status gives that line. */
+    static Optional<EventView> ofHostProgram(EventView event, HasMetadata object) {
         if (event.reason().equals("Started")) {
             return Optional.empty();
         }
-        if (event.reason().equals("Killing") && event.message().startsWith("Stopping container")) {
+        if (object instanceof Pod pod && event.message().startsWith("Stopping container")) {
             return Optional.of(new EventView(event.at(), false, "Stopping", subject(pod), where(pod), 1));
         }
-        return Optional.of(new EventView(event.at(), event.warning(), event.reason(), subject(pod), event.message(),
-                event.count()));
+        String message = event.message().replace(event.subject(), object instanceof Pod ? "the program" : "the job");
+        return Optional.of(
+                new EventView(event.at(), event.warning(), event.reason(), subject(object), message, event.count()));
     }
 
     /** The attempts of a host program whose command has started. */
@@ -78,18 +81,20 @@ final class PodLines {
             String program = run == null ? "the program" : "run " + run;
             message = (HostProgram.isIn(pod.getSpec()) ? program : "main") + " exited with code 0";
         } else if (attempt.result() == RunResult.Interrupted && run == null) {
-            message = attempt.message(); // Only its Job can tell an interrupted run from one that was stopped or timed out.
+            // Only its Job can tell an interrupted run from one that was stopped or timed out.
+            boolean serverStopped = HostProgram.isIn(pod.getSpec()) && attempt.message().contains("node shut down");
+            message = serverStopped ? "its server shut down" : attempt.message();
         } else {
             return Optional.empty();
         }
         return Optional.of(new EventView(now, false, attempt.result().name(), subject(pod), message, 1));
     }
 
-    private static String subject(Pod pod) {
-        Optional<WorkloadKey> workload = new MarkedObject(pod).workload();
-        return HostProgram.isIn(pod.getSpec()) && workload.isPresent()
+    private static String subject(HasMetadata object) {
+        Optional<WorkloadKey> workload = new MarkedObject(object).workload();
+        return workload.isPresent() && HostProgram.isIn(PodTemplates.of(object).orElseThrow().getSpec())
                 ? workload.get().toString()
-                : "Pod " + pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+                : object.getKind() + " " + object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
     }
 
     private static String where(Pod pod) {

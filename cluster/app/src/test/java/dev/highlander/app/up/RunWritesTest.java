@@ -53,6 +53,7 @@ class RunWritesTest {
             await().untilAsserted(() -> assertThat(reasons(kubectl, "container-"))
                     .contains("SuccessfulCreate", "Scheduled", "Started", "Completed"));
             assertThat(reasons(kubectl, "host-")).isEmpty();
+            assertThat(world.said()).doesNotContain("Pod default/host").contains("Started container main");
             assertThat(managers(pods(kubectl, "host"))).isEmpty();
             assertThat(managers(jobs(kubectl, "host"))).isEmpty();
             assertThat(managers(pods(kubectl, "container"))).isNotEmpty();
