@@ -339,7 +339,7 @@ groups:
           severity: warning
         annotations:
           summary: The controllers of tenant {{ $labels.tenant }} have different files
-          description: A change of leaders would change the workloads. `highlander status` names the controllers that differ.
+          description: Unless the workloads are saved in a database that the servers share, a change of leaders would change them. `highlander status` names the controllers that differ.
       - alert: HighlanderRaftLogFailed
         expr: max_over_time(k8_highlander_raft_log_failed[2m]) == 1
         labels:
