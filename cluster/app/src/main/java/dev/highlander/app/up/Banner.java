@@ -46,7 +46,7 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
                 directory.path(), directory.isTemporary() ? "  (gone when this ends)" : "",
                 cluster.address(), KubernetesVersion.RELEASE,
                 cluster.kubeconfig(),
-                String.join("\n", commands()).indent(2));
+                String.join("\n", commands(hostOnly)).indent(2));
     }
 
     private String console() {
@@ -66,7 +66,7 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
         return config.workloads().size() + " from " + file.map(Path::toString).orElse("no file");
     }
 
-    private List<String> commands() {
+    private List<String> commands(boolean hostOnly) {
         Hints hints = Hints.ofThisProcess();
         List<String> commands = new ArrayList<>();
         if (controller.isPresent()) {
@@ -77,7 +77,10 @@ record Banner(HighlanderConfig config, Optional<Path> file, DataDirectory direct
         } else {
             commands.add(hints.controller(file, cluster.kubeconfig()));
         }
-        commands.add(Hints.kubectl(cluster.kubeconfig()));
+        // The quick start shows all that there is, but a team that runs its own host programs needs no kubectl.
+        if (!hostOnly || file.filter(Quickstart::isDefault).isPresent()) {
+            commands.add(Hints.kubectl(cluster.kubeconfig()));
+        }
         return commands;
     }
 }

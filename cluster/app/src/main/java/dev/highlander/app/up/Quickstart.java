@@ -13,6 +13,10 @@ final class Quickstart {
 
     private Quickstart() {}
 
+    static boolean isDefault(Path file) {
+        return file.endsWith(HOST_PROGRAMS) || file.endsWith(CONTAINERS);
+    }
+
     /**
      * Host programs run only on a real node with the process runtime. {@code auto} may choose Docker, so it gets containers.
      *
