@@ -60,6 +60,10 @@ record ResourceQuery(String server, String group, String namespace, String plura
         return metadataOnly ? PartialMetadata.ACCEPT : "application/json";
     }
 
+    String acceptForList() {
+        return metadataOnly ? PartialMetadata.ACCEPT_LIST : "application/json";
+    }
+
     /**
      * The URL of one list page.
      *

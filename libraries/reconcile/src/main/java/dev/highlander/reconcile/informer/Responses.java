@@ -7,9 +7,6 @@ import java.util.function.Consumer;
 
 /** Decodes API responses as informers do, at a fraction of the cost of fabric8's deserializer. */
 public final class Responses {
-    /** The media type of a list with only the metadata of its objects. A server that does not support it sends them whole. */
-    public static final String METADATA_LIST = PartialMetadata.ACCEPT;
-
     private Responses() {}
 
     /**

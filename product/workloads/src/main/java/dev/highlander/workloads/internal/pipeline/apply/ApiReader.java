@@ -7,6 +7,7 @@ import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.reconcile.ApiRequests;
+import dev.highlander.reconcile.informer.PartialMetadata;
 import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.ClientApi;
@@ -45,7 +46,7 @@ public record ApiReader(KubernetesClient client) {
     @SuppressWarnings("ReferenceEquality")
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope, UnaryOperator<T> intern) {
         List<T> own = new ArrayList<>();
-        for (T metadata : listPages(type, scope, Responses.METADATA_LIST, UnaryOperator.identity())) {
+        for (T metadata : listPages(type, scope, PartialMetadata.ACCEPT_LIST, UnaryOperator.identity())) {
             T cached = intern.apply(metadata);
             if (cached == metadata) {
                 return listPages(type, scope, WHOLE_OBJECTS, intern);
