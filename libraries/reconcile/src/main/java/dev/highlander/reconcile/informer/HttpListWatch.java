@@ -98,7 +98,8 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         String next = "";
         while (true) {
             HttpRequest request = http.newHttpRequestBuilder().uri(address.page(PAGE, next, selector, exactly))
-                    .setHeader("Accept", address.acceptForList()).timeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS).build();
+                    .setHeader("Accept", address.acceptForList()).timeout(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .build();
             HttpResponse<byte[]> response = await(http.sendAsync(request, byte[].class), RESPONSE_TIMEOUT_SECONDS);
             if (!response.isSuccessful()) {
                 throw ResponseDecoder.refusal(response.body(), response.code(), response.header("Retry-After"));
