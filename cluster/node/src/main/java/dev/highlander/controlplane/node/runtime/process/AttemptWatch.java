@@ -4,7 +4,6 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Path;
-import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class AttemptWatch implements AutoCloseable {
      */
     private static final long BATCH_MILLIS = 10;
 
-    private final WatchService service;
+    private final DirectoryWatcher service;
     private final Supervision supervision;
     private final LongConsumer archiveGrowth;
     private final Optional<Consumer<String>> printer;
@@ -51,7 +50,7 @@ final class AttemptWatch implements AutoCloseable {
             Optional<Consumer<String>> printer) {
         this.archiveGrowth = archiveGrowth;
         this.printer = printer;
-        this.service = service;
+        this.service = new DirectoryWatcher(service);
         this.supervision = supervision;
         this.thread = Thread.ofPlatform().name("node-process-watch").daemon().unstarted(this::run);
     }
@@ -66,8 +65,7 @@ final class AttemptWatch implements AutoCloseable {
         if (known != null) {
             return known.output();
         }
-        WatchKey key = directory.path().register(service, StandardWatchEventKinds.ENTRY_CREATE,
-                StandardWatchEventKinds.ENTRY_MODIFY);
+        WatchKey key = service.register(directory.path());
         Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth, printer), key,
                 new AtomicBoolean(),
                 new AtomicBoolean());
@@ -91,7 +89,7 @@ final class AttemptWatch implements AutoCloseable {
         Watched watched = live.remove(attempt);
         if (watched != null) {
             byKey.remove(watched.key());
-            watched.key().cancel();
+            service.cancel(watched.key());
             try {
                 watched.output().close(); // still open if the disk has not taken all of it
             } catch (IOException e) {
