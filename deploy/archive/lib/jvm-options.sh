@@ -62,7 +62,7 @@ cluster_options="$cluster_gc $common"
 # keeps the serial collector's heap in proportion to the live data. A run calls most of its methods only a few times, so
 # the usual compile thresholds would leave them in the interpreter for hundreds of runs. With a smaller young generation,
 # the objects of a burst of runs would be promoted while they are still in use.
-server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.25
+server_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.04
   -Xms72m -Xmn40m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps $common
   -XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier0BackedgeNotifyFreqLog=10"
 
