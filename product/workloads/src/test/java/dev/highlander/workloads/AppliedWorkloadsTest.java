@@ -6,6 +6,7 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.internal.AppliedWorkloads.Verdict;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -65,6 +66,23 @@ class AppliedWorkloadsTest {
             cluster.kubelet.exit(cluster.kubelet.running("w").getFirst(), 0);
         }
         cluster.until("it is applied", () -> cluster.leader().applied().check(first.key()).complete());
+    }
+
+    /** Until the StatefulSet's controller has seen the update, its status still names the old pod's revision as the wanted one. */
+    @Test
+    void anOldPodIsOutdatedBeforeKubernetesHasSeenTheUpdate() {
+        Workload first = workload(WorkloadKind.PERSISTENT, "image: v1");
+        runAndStopLeader(first);
+        cluster.failing = request -> request.method().equals("POST")
+                && request.rawPath().endsWith("/controllerrevisions");
+        cluster.configure(workload(WorkloadKind.PERSISTENT, "image: v1, workingDir: /srv"));
+        cluster.lead();
+        cluster.idle();
+
+        StatefulSet set = cluster.all(StatefulSet.class).getFirst();
+        assertThat(set.getSpec().getTemplate().getSpec().getContainers().getFirst().getWorkingDir()).isEqualTo("/srv");
+        assertThat(set.getStatus().getObservedGeneration()).isLessThan(set.getMetadata().getGeneration());
+        assertThat(cluster.leader().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
     }
 
     /** The clock does not move, so the Job stays in its back-off. */
