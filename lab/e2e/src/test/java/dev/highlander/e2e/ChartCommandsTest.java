@@ -84,9 +84,12 @@ class ChartCommandsTest {
         release.cluster().kubectl(
                 "wait wls/table-web --for=jsonpath={.status.guard.standbys}=1 --timeout=3m -n " + release.namespace());
 
-        assertThat(TABLE).allSatisfy(row -> assertThat(
-                row.line.startsWith("/") ? controllers.get(row.line) : controllers.highlander(row.line))
-                .contains(row.output).doesNotContain("forbidden"));
+        assertThat(TABLE).allSatisfy(row -> {
+            String output = row.line.startsWith("/") ? controllers.get(row.line) : controllers.highlander(row.line);
+            assertThat(output).contains(row.output);
+            assertThat(output.lines()).as(row.line)
+                    .noneMatch(line -> line.contains("forbidden") && !Controllers.isAboutNewCrd(line));
+        });
         controllers.assertNoCrashOrDenial();
     }
 

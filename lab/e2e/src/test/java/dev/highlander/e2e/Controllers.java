@@ -126,10 +126,18 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
                 assertThat(cluster.kubectl("logs -n " + namespace + " " + Cluster.name(pod)).lines())
                         .as("log of %s", Cluster.name(pod))
                         .filteredOn(line -> !line.matches(".*(violates PodSecurity|cannot be expanded).*")) // the workload's fault
-                        .filteredOn(line -> !line.contains("cannot find RESTMapping")) // for up to 30 s after the CRDs are installed
+                        .filteredOn(line -> !isAboutNewCrd(line))
                         .noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
             }
         }
+    }
+
+    /**
+     * For up to 30 s after a CRD is installed, the API server forbids owner references to its objects, whatever the account's rights. The
+     * controller retries, and reports the rejection in its log and as an event.
+     */
+    static boolean isAboutNewCrd(String line) {
+        return line.contains("cannot find RESTMapping");
     }
 
     private Optional<String> fence(String key) {
