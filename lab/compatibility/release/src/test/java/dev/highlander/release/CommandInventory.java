@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.Main;
 import dev.highlander.image.ImageCommand;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -64,7 +66,14 @@ final class CommandInventory {
 
     /** Without the home directory and the tag of Highlander's own image, which differ between users and versions. */
     private static String portable(String value) {
-        return value.replace(System.getProperty("user.home") + "/.", "~/.").replaceFirst("^k8-highlander:.*",
-                "k8-highlander:VERSION");
+        // HomeDirectory chooses between these two, but this class also runs on releases that do not have it.
+        String account = System.getProperty("user.home");
+        for (String home : List.of(System.getenv().getOrDefault("HOME", account), account)) {
+            String prefix = Path.of(home) + "/.";
+            if (value.startsWith(prefix)) {
+                return "~/." + value.substring(prefix.length());
+            }
+        }
+        return value.replaceFirst("^k8-highlander:.*", "k8-highlander:VERSION");
     }
 }

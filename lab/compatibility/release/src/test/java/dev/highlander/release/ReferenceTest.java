@@ -2,6 +2,7 @@ package dev.highlander.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,6 @@ class ReferenceTest {
         }
         assertThat(file).as("docs/reference/%s is out of date; run scripts/generate", name).hasContent(expected);
         assertThat(expected).as("docs/reference/%s must be the same on every machine", name)
-                .doesNotContain(HOME.toString() + "/docs", System.getProperty("user.home") + "/.highlander",
-                        "SNAPSHOT");
+                .doesNotContain(HOME.toString() + "/docs", HomeDirectory.current().data().toString(), "SNAPSHOT");
     }
 }
