@@ -84,6 +84,8 @@ class KubectlRolloutTest {
     /** For a List, kubectl requests the items' schemas in a different format. */
     @Test
     void appliesListPrintedByKubectlGet(@TempDir Path folder) throws Exception {
+        // The printed list has resource versions, so a status update after it would make the apply a conflict.
+        kubectl("rollout", "status", "deployment/web");
         Path file = folder.resolve("list.yaml");
         String printed = kubectl("get", "deployment,configmap", "-o", "yaml");
         assertThat(printed).contains("kind: List");
