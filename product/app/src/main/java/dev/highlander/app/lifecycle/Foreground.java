@@ -59,7 +59,7 @@ public final class Foreground {
         });
         Runtime.getRuntime().addShutdownHook(hook);
         int code = ExitCode.SOFTWARE;
-        try {
+        try (CarrierWatchdog _ = CarrierWatchdog.start()) {
             job.run(stop);
             code = ExitCode.OK;
         } finally {
