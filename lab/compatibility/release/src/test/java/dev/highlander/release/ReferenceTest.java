@@ -82,7 +82,9 @@ class ReferenceTest {
             Files.writeString(file, expected);
         }
         assertThat(file).as("docs/reference/%s is out of date; run scripts/generate", name).hasContent(expected);
+        HomeDirectory user = HomeDirectory.current();
         assertThat(expected).as("docs/reference/%s must be the same on every machine", name)
-                .doesNotContain(HOME.toString() + "/docs", HomeDirectory.current().data().toString(), "SNAPSHOT");
+                .doesNotContain(HOME.toString() + "/docs", user.home().resolve(".highlander").toString(),
+                        user.account().resolve(".highlander").toString(), "SNAPSHOT");
     }
 }
