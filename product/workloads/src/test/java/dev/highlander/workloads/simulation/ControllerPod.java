@@ -217,6 +217,8 @@ final class ControllerPod extends PodModel implements ClusterReads {
                 cluster.checker.removed(pod);
                 pod.remove();
             }
+            // The model has no VolumeAttachments, and without one the real executor places no hold either.
+            case GuardAction.UnderHold held -> held.actions().forEach(inner -> apply(inner, current));
             case GuardAction.RequestNode _ -> {
                 // The model has no autoscaler.
             }
