@@ -140,7 +140,9 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
      * hold still stands, because it must never run once its Job has stopped tracking it.
      */
     private void release(Pod marker) {
-        for (Pod pod : unscheduled(marker)) {
+        List<Pod> held = unscheduled(marker);
+        markLiveNode(marker, held);
+        for (Pod pod : held) {
             if (NodeMarkers.belongsToJob(pod) && NodeFit.isUnschedulable(pod)) {
                 writer.deleteUncounted(pod);
             }
@@ -154,6 +156,24 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         List<String> uids = waiting.stream().map(pod -> pod.getMetadata().getUid()).toList();
         unscheduled(marker).stream().filter(pod -> uids.contains(pod.getMetadata().getUid()))
                 .forEach(writer::replaceUnschedulable);
+    }
+
+    /**
+     * On a live node, as in a drill, the marker from the pod's removal has exited during the wait, and the successor could return there. A Job's pod gets no
+     * second marker, because it is not replaced if it has to wait for one.
+     */
+    private void markLiveNode(Pod hold, List<Pod> held) {
+        String node = hold.getSpec().getNodeName();
+        if (held.isEmpty() || held.stream().anyMatch(NodeMarkers::belongsToJob)
+                || !detach.cache().node(node, ClusterCache.FRESH).isReady()) {
+            return;
+        }
+        try {
+            writer.createIfAbsent(NodeMarkers.lostNode(hold, held.getFirst()), false);
+        } catch (KubernetesClientException e) {
+            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"", node,
+                    ApiErrors.message(e));
+        }
     }
 
     private List<Pod> unscheduled(Pod marker) {

@@ -60,10 +60,19 @@ public final class NodeMarkers {
 
     /** The marker for the node of a pod that is about to be removed. */
     static Pod lostNode(GuardTarget target, Pod lost) {
-        return new PodBuilder().withNewMetadataLike(metadata(lost, InjectedMarks.LOST_NODE, "true"))
-                .withName("highlander-lost-node-" + lost.getMetadata().getUid())
-                .addToLabels(Marks.TENANT, tenantOf(target, lost)).endMetadata()
-                .withSpec(spec(target, lost, "exit 0").withNodeName(lost.getSpec().getNodeName())
+        return lostNode(lost, lost, tenantOf(target, lost), selector(target, lost));
+    }
+
+    /** The same marker for the node of a {@link Hold} that is about to be removed. */
+    static Pod lostNode(Pod hold, Pod successor) {
+        return lostNode(hold, successor, new MarkedObject(hold).label(Marks.TENANT), selectorOf(hold));
+    }
+
+    private static Pod lostNode(Pod removed, Pod guarded, String tenant, Map<String, String> selector) {
+        return new PodBuilder().withNewMetadataLike(metadata(guarded, InjectedMarks.LOST_NODE, "true"))
+                .withName("highlander-lost-node-" + removed.getMetadata().getUid())
+                .addToLabels(Marks.TENANT, tenant).endMetadata()
+                .withSpec(spec(selector, guarded, "exit 0").withNodeName(removed.getSpec().getNodeName())
                         .withRestartPolicy("Never").build())
                 .build();
     }
@@ -128,8 +137,12 @@ public final class NodeMarkers {
                 .addToAnnotations("cluster-autoscaler.kubernetes.io/safe-to-evict", "true").build();
     }
 
-    /** Neither a taint nor a preemption may remove a marker. */
     static PodSpecBuilder spec(GuardTarget target, Pod guarded, String script) {
+        return spec(selector(target, guarded), guarded, script);
+    }
+
+    /** Neither a taint nor a preemption may remove a marker. */
+    private static PodSpecBuilder spec(Map<String, String> selector, Pod guarded, String script) {
         // For any pod without that selector, a server with only host programs would take the ports 443 and 53.
         Map<String, String> nodes = HostProgram.isIn(guarded.getSpec())
                 ? Map.of(HostProgram.NODE_LABEL, "true")
@@ -143,7 +156,7 @@ public final class NodeMarkers {
                 .withPriorityClassName(guarded.getSpec().getPriorityClassName())
                 .withNewAffinity().withNewPodAntiAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
                 .withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
-                .withMatchLabels(selector(target, guarded)).endLabelSelector()
+                .withMatchLabels(selector).endLabelSelector()
                 .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity();
     }
 

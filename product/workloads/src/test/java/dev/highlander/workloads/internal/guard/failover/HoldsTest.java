@@ -17,6 +17,7 @@ import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.failover.lease.WatchedLeases;
@@ -169,6 +170,28 @@ class HoldsTest {
         }
 
         assertThat(staysAfter(ClusterCache.FRESH, marker)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"True, 1", "Unknown, 0"})
+    void aLiveNodeIsMarkedAgainBeforeItsHoldEnds(String ready, int markers) {
+        attach(MAY_ATTACH_TWICE);
+        Pod hold = place();
+        create("{apiVersion: v1, kind: Pod, metadata: {name: next, labels: {app: db}}, spec: {initContainers: [{name: "
+                + GuardedPod.AGENT + ", image: guard}], containers: [{name: main, image: db}]}}");
+        reportNode(ready, false);
+        other.raw(VolumeAttachment.path(disk, NODE), "DELETE", Map.of());
+        writes.clear();
+
+        assertThat(staysAfter(ClusterCache.FRESH, hold)).isFalse();
+
+        assertThat(writes.indexOf("DELETE /api/v1/namespaces/default/pods/hold")).isEqualTo(markers);
+        assertThat(other.pods().withLabel(InjectedMarks.LOST_NODE, "true").list().getItems()).hasSize(markers)
+                .allSatisfy(marker -> {
+                    assertThat(marker.getSpec().getNodeName()).isEqualTo(NODE);
+                    assertThat(NodeMarkers.selectorOf(marker)).isEqualTo(Map.of("app", "db"));
+                    assertThat(NodeMarkers.termOf(marker).getTopologyKey()).isEqualTo("kubernetes.io/hostname");
+                });
     }
 
     @Test
