@@ -80,7 +80,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 // ServerPlacement keeps a program with failover off the lost node without a marker.
                 if (!StartClaim.isRequired(pod)
                         && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
-                    markNode(marker);
+                    NodeMarkers.place(api, marker);
                 }
                 api.forceDeleteGuarded(pod);
                 reportRemoval(pod, cause, subject);
@@ -90,7 +90,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 events.warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
-            case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
+            case GuardAction.MarkStaleMount(Pod marker) -> NodeMarkers.place(api, marker);
             case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
             case GuardAction.UnderHold held -> {
@@ -154,16 +154,6 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         } catch (KubernetesClientException e) {
             events.warning(subject, Reason.WriteFailed,
                     "cannot create the placeholder pod that asks an autoscaler for a node: " + ApiErrors.message(e));
-        }
-    }
-
-    /** A failover goes on even if the node cannot be marked, as under a full quota. */
-    private void markNode(Pod marker) {
-        try {
-            api.createIfAbsent(marker, false);
-        } catch (KubernetesClientException e) {
-            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"",
-                    marker.getSpec().getNodeName(), ApiErrors.message(e));
         }
     }
 }

@@ -168,12 +168,7 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
                 || !detach.cache().node(node, ClusterCache.FRESH).isReady()) {
             return;
         }
-        try {
-            writer.createIfAbsent(NodeMarkers.lostNode(hold, held.getFirst()), false);
-        } catch (KubernetesClientException e) {
-            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"", node,
-                    ApiErrors.message(e));
-        }
+        NodeMarkers.place(writer, NodeMarkers.lostNode(hold, held.getFirst()));
     }
 
     private List<Pod> unscheduled(Pod marker) {
