@@ -3,6 +3,12 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.GuardedPod;
+import java.io.IOException;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.StartClaim;
@@ -46,6 +52,7 @@ class ServerPlacementTest {
     private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true",
             HostProgram.FAILOVER_NODE_LABEL, "true",
             "highlander.plexobject.io/api-port", "6443");
+    private static final Duration LEASE = Duration.ofMinutes(1);
 
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();
@@ -202,6 +209,20 @@ class ServerPlacementTest {
     }
 
     @Test
+    void theEventsOfAFailoverNameServersInsteadOfPods() throws IOException {
+        lead(WorkloadKind.PROCESS, "failover: true, server: one");
+        holdLease(claim(bind(nextPod(), "one")), 2_000_000_001L, "");
+
+        cluster.pass(LEASE);
+        heartbeat("two");
+        holdLease(claim(bind(nextPod(), "two")), 2_000_000_002L, "expired");
+
+        await().untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getMessage)
+                .anyMatch(message -> message.startsWith("removed the program of server one: "))
+                .anyMatch(message -> message.startsWith("the program on server two holds the lease with epoch ")));
+    }
+
+    @Test
     void aWorkerMovesAfterThreeQuickFailuresInARowAndVisitsEachServerOnce() {
         lead(WorkloadKind.PROCESS, "failover: true, server: one, restartPolicy: Always");
         Pod first = claim(bind(nextPod(), "one"));
@@ -347,6 +368,23 @@ class ServerPlacementTest {
     private Pod claim(Pod pod) {
         PodNotice.START_CLAIMED.set(pod.getStatus(), "by the test");
         return cluster.client.resource(pod).updateStatus();
+    }
+
+    /** Reports the pod as running, takes the lease as its agent would, and waits until the leader has seen that. */
+    private void holdLease(Pod pod, long epoch, String cause) throws IOException {
+        cluster.client.resource(new PodBuilder(pod).editStatus().withPhase("Running").addNewContainerStatus()
+                .withName("main").withNewState().withNewRunning(cluster.clock.instant().toString()).endState()
+                .endContainerStatus().endStatus().build()).updateStatus();
+        RemoteLeaseObject lease = new RemoteLeaseObject(new ClientApi(cluster.client, Duration.ofMinutes(1)), "default",
+                GuardedPod.lease(pod).orElseThrow());
+        LeaseRecord free = await().until(lease::read, Optional::isPresent).orElseThrow();
+        String now = cluster.clock.instant().toString().replace("Z", ".000000Z");
+        assertThat(lease.write(free.with(Field.HOLDER, pod.getMetadata().getName())
+                .with(Field.POD_UID, pod.getMetadata().getUid()).with(Field.NODE, pod.getSpec().getNodeName())
+                .with(Field.CLAIM, "claim").with(Field.EPOCH, Long.toString(epoch)).with(Field.RELEASED, "")
+                .with(Field.CAUSE, cause).with(Field.ACQUIRED, now).with(Field.RENEWED, now)
+                .lasting(LEASE))).isPresent();
+        await().until(() -> cluster.status("w").guard().epoch() == epoch);
     }
 
     private void exit(Pod pod, int code) {

@@ -23,6 +23,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the events, warnings, starts and exits of the user's workloads. Thread-safe. */
@@ -34,6 +36,8 @@ final class EventLines implements WorkloadListener {
     /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
+    /** Jobs are not watched here. A run's Job has the name of its CronJob and one more part. */
+    private static final Pattern JOB_OF_RUN = Pattern.compile("Job (?<namespace>[^/]+)/(?<name>(?<cronJob>.+)-[^-]+)");
     private static final int REMEMBERED = 1000;
 
     private final Output output;
@@ -87,9 +91,14 @@ final class EventLines implements WorkloadListener {
         if (!matters(event) || repeats(event)) {
             return;
         }
-        HasMetadata host = findHostProgram(event.subject());
+        Matcher job = JOB_OF_RUN.matcher(event.subject());
+        boolean isJob = job.matches();
+        HasMetadata host = findHostProgram(
+                isJob ? "CronJob " + job.group("namespace") + "/" + job.group("cronJob") : event.subject());
         if (host == null) {
             output.event(event);
+        } else if (isJob) {
+            PodLines.ofHostJob(event, job.group("name"), host).ifPresent(output::event);
         } else {
             PodLines.ofHostProgram(event, host).ifPresent(output::event);
         }

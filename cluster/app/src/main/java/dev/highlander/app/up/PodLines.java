@@ -20,8 +20,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lines that {@code up} prints for a pod's status. Those of a host program name its workload, run and server instead of the pod.
- * A failure gets its line from the controller's warning, and the start of a container from its event.
+ * The lines that {@code up} prints for a pod's status and for a host program's events. Those of a host program name its workload, run and server
+ * instead of its pod or Job. A failure gets its line from the controller's warning, and the start of a container from its event.
  */
 final class PodLines {
     private PodLines() {}
@@ -59,6 +59,16 @@ final class PodLines {
                 new EventView(event.at(), event.warning(), event.reason(), subject(object), message, event.count()));
     }
 
+    /** Rewords an event of a host program's Job; empty if the controller's warnings about the failed attempts give that line. */
+    static Optional<EventView> ofHostJob(EventView event, String job, HasMetadata cronJob) {
+        if (event.reason().equals("BackoffLimitExceeded")) {
+            return Optional.empty();
+        }
+        String message = "run " + job + ": " + event.message().replaceFirst("^Job ", "it ");
+        return Optional.of(
+                new EventView(event.at(), event.warning(), event.reason(), subject(cronJob), message, event.count()));
+    }
+
     /** The attempts of a host program whose command has started. */
     private static List<Attempt> starts(Pod pod) {
         if (!HostProgram.isIn(pod.getSpec())) {
@@ -82,12 +92,18 @@ final class PodLines {
             message = (HostProgram.isIn(pod.getSpec()) ? program : "main") + " exited with code 0";
         } else if (attempt.result() == RunResult.Interrupted && run == null) {
             // Only its Job can tell an interrupted run from one that was stopped or timed out.
-            boolean serverStopped = HostProgram.isIn(pod.getSpec()) && attempt.message().contains("node shut down");
-            message = serverStopped ? "its server shut down" : attempt.message();
+            message = HostProgram.isIn(pod.getSpec()) ? interruptionOnServer(attempt) : attempt.message();
         } else {
             return Optional.empty();
         }
         return Optional.of(new EventView(now, false, attempt.result().name(), subject(pod), message, 1));
+    }
+
+    private static String interruptionOnServer(Attempt attempt) {
+        if (attempt.message().contains("node shut down")) {
+            return "its server shut down";
+        }
+        return attempt.message().replace("its pod was deleted", "the program was stopped");
     }
 
     private static String subject(HasMetadata object) {

@@ -2,6 +2,7 @@ package dev.highlander.workloads.cron;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -91,7 +92,7 @@ public final class CronHealth {
         if (pods.isEmpty()) {
             Fault warning = warnings.apply(run.job()).orElse(null);
             if (warning == null && state.now().isAfter(run.startedAt().plus(ScheduledTimes.ON_TIME))) {
-                return Reason.NoPod.fault("Job " + run.name() + " has no pod");
+                return Reason.NoPod.fault(run.describe() + " has no pod");
             }
             return warning;
         }
@@ -99,7 +100,7 @@ public final class CronHealth {
         pods.sort(Comparator.comparing(CronHealth::createdAt).reversed());
         for (PodFacts pod : pods) {
             if (!pod.lastError().isEmpty()) {
-                return new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError());
+                return new Fault("RunFailing", run.describe() + ": " + pod.lastError());
             }
             Fault warning = warnings.apply(pod.pod()).orElse(null);
             if (warning != null && !GuardedPod.isAtGate(pod.pod())) {
@@ -119,7 +120,7 @@ public final class CronHealth {
                 || state.backlog().failures().stream().anyMatch(failure -> failure.job().equals(last.job()))) {
             return null;
         }
-        String name = "Job " + last.job();
+        String name = HostProgram.isIn(state.podTemplate()) ? last.job() : "Job " + last.job();
         for (Run run : state.runs()) {
             if (run.name().equals(last.job()) && !run.runName().equals(last.job())) {
                 name = run.runName(); // the name that `runs` and `logs --run` use

@@ -68,7 +68,7 @@ final class RepairStep {
         }
         if (state.needsNextJob(run)) {
             return new CronAction.Create(RunJobs.successor(state, run),
-                    "Job " + run.name() + (state.wasInterrupted(run) ? " was interrupted" : " failed"));
+                    run.describe() + (state.wasInterrupted(run) ? " was interrupted" : " failed"));
         }
         if (run.finished()) {
             return null;

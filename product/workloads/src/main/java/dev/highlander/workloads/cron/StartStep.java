@@ -62,7 +62,7 @@ final class StartStep {
             Instant blockedSince = state.startOf(state.policy().replacesActiveRun() ? latest : time);
             for (Run run : state.unfinished()) {
                 if (run.startedAt().isBefore(blockedSince)) {
-                    return "Job " + run.name() + " had not ended by the next time";
+                    return run.describe() + " had not ended by the next time";
                 }
             }
         }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.failover;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.WorkloadListener;
@@ -82,7 +83,7 @@ public final class GuardEvents {
             Optional<LeaseView.Handover> handover = lease.view().handover();
             if (holderChanged && handover.isPresent()
                     && isUnreportedFailover(snapshot.target(), handover.get(), before, stored)) {
-                reportFailover(subject, handover.get(), now.epoch, epoch);
+                reportFailover(subject, handover.get(), describeHolder(lease, handover.get(), now.epoch), epoch);
             }
         }
         reportDetaches(snapshot, subject);
@@ -175,10 +176,17 @@ public final class GuardEvents {
         return before.epoch != Reported.NO_HOLDER_SEEN || !GuardReports.mayBeFirstStart(target, handover);
     }
 
-    private void reportFailover(EventSubject subject, LeaseView.Handover handover, long leaseEpoch, long leaderEpoch) {
-        String message = "pod " + handover.to() + " holds the lease with epoch " + leaseEpoch
-                + (handover.from().isEmpty() ? "" : ", after " + handover.from()) + "; cause " + handover.cause().text()
-                + ", gap " + Durations.readable(handover.gap());
+    /** A host program is named by its server, and any other holder by its pod. */
+    private static String describeHolder(ObservedLease lease, LeaseView.Handover handover, long leaseEpoch) {
+        String holds = " holds the lease with epoch " + leaseEpoch;
+        if (HostProgram.isIn(lease.pods().getFirst().getSpec())) {
+            return "the program on server " + lease.view().holder().orElseThrow().node() + holds;
+        }
+        return "pod " + handover.to() + holds + (handover.from().isEmpty() ? "" : ", after " + handover.from());
+    }
+
+    private void reportFailover(EventSubject subject, LeaseView.Handover handover, String holder, long leaderEpoch) {
+        String message = holder + "; cause " + handover.cause().text() + ", gap " + Durations.readable(handover.gap());
         listener.failedOver(subject.key(), handover.cause().text(), handover.gap());
         switch (handover.cause()) {
             case RENEWAL_FAILED -> events.warning(subject, Reason.RenewalFailed,

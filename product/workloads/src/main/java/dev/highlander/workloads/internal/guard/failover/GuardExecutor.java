@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.failover;
 
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -112,10 +113,15 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
     }
 
     private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {
-        String removed = "removed pod " + pod.getMetadata().getName() + " of node " + pod.getSpec().getNodeName();
+        boolean isHostProgram = HostProgram.isIn(pod.getSpec());
+        String machine = isHostProgram ? "server" : "node";
+        String program = isHostProgram ? "the program" : "pod " + pod.getMetadata().getName();
+        String removed = "removed " + program + " of " + machine + " " + pod.getSpec().getNodeName();
         switch (cause) {
-            case SILENT_NODE -> events.warning(subject, Reason.PodLost, removed + ": the node does not answer");
-            case NODE_SHUTDOWN -> events.warning(subject, Reason.PodLost, removed + ": the node has shut down");
+            case SILENT_NODE ->
+                events.warning(subject, Reason.PodLost, removed + ": the " + machine + " does not answer");
+            case NODE_SHUTDOWN ->
+                events.warning(subject, Reason.PodLost, removed + ": the " + machine + " has shut down");
             case EXPIRED_LEASE -> events.warning(subject, Reason.PodLost, removed + ": a lease has expired there");
             case DRILL -> events.normal(subject, api.epoch(), Reason.Drill, removed + ": a drill let the lease expire");
         }

@@ -208,7 +208,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             return new Decision(action, Optional.empty());
         }
         Fault waiting = Reason.WaitingForGroup.fault(
-                "Job " + job.getMetadata().getName() + " waits in concurrencyGroup " + name + " for " + blocker.get());
+                new Run(job).describe() + " waits in concurrencyGroup " + name + " for " + blocker.get());
         return new Decision(CronRules.decide(state, false), Optional.of(waiting));
     }
 
@@ -342,8 +342,12 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private HasMetadata recordEvent(CronState state, HasMetadata object, Reason reason, String cause) {
+        String name = object instanceof Job job
+                ? new Run(job).describe()
+                : object.getKind() + " " + object.getMetadata().getName();
+        // The cause of a repetition names the previous Job, which for a host program is the same run.
         leader.events().normal(snapshot, state.cron(), reason,
-                object.getKind() + " " + object.getMetadata().getName() + ": " + cause);
+                cause.startsWith(name + " ") ? cause : name + ": " + cause);
         return object;
     }
 

@@ -58,7 +58,7 @@ public final class AttemptReporter {
                     boolean corrected = attempt.cause() == Attempt.Cause.Probe && attempt.exitCode() == 0
                             && isNew.test(attempt.id() + "/probe", attempt.finishedAt());
                     if (isNew.test(attempt.id(), attempt.finishedAt()) || corrected) {
-                        report(subject, attempt);
+                        report(subject, attempt, pods, jobs);
                     }
                 });
         for (Job job : jobs) {
@@ -74,11 +74,27 @@ public final class AttemptReporter {
         }
     }
 
-    private void report(EventSubject subject, Attempt attempt) {
+    private void report(EventSubject subject, Attempt attempt, List<Pod> pods, List<Job> jobs) {
         listener.attemptEnded(subject.key(), attempt);
         if (attempt.result() == RunResult.Failed) {
             listener.broke(subject.key(), "process-failed");
-            events.warning(subject, Reason.AttemptFailed, "pod " + attempt.pod() + ": " + attempt.message());
+            events.warning(subject, Reason.AttemptFailed, describeFailure(attempt, pods, jobs));
         }
+    }
+
+    /** A container's failure names its pod. A host program's names its run, if it has one. */
+    private static String describeFailure(Attempt attempt, List<Pod> pods, List<Job> jobs) {
+        if (attempt.server().isEmpty()) {
+            return "pod " + attempt.pod() + ": " + attempt.message();
+        }
+        for (Job job : jobs) {
+            boolean recorded = JobAttempts.of(job).stream().anyMatch(other -> other.id().equals(attempt.id()));
+            if (recorded || pods.stream()
+                    .anyMatch(pod -> pod.getMetadata().getName().equals(attempt.pod())
+                            && pod.hasOwnerReferenceFor(job))) {
+                return new Run(job).describe() + ": " + attempt.message();
+            }
+        }
+        return attempt.message();
     }
 }
