@@ -81,7 +81,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 // ServerPlacement keeps a program with failover off the lost node without a marker.
                 if (!StartClaim.isRequired(pod)
                         && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
-                    NodeMarkers.place(api, marker);
+                    holds.markNode(marker);
                 }
                 api.forceDeleteGuarded(pod);
                 reportRemoval(pod, cause, subject);
@@ -91,7 +91,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 events.warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
-            case GuardAction.MarkStaleMount(Pod marker) -> NodeMarkers.place(api, marker);
+            case GuardAction.MarkStaleMount(Pod marker) -> holds.markNode(marker);
             case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
             case GuardAction.UnderHold held -> {

@@ -74,6 +74,16 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
                 + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`"));
     }
 
+    /** Creates one of the {@link NodeMarkers}. A rejection, as under a full quota, is only logged, because the failover goes on without that marker. */
+    void markNode(Pod marker) {
+        try {
+            writer.createIfAbsent(marker, false);
+        } catch (KubernetesClientException e) {
+            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"",
+                    marker.getSpec().getNodeName(), ApiErrors.message(e));
+        }
+    }
+
     Outcome reconcile(Pod marker) {
         Duration age = Duration.between(Timestamps.orEpoch(marker.getMetadata().getCreationTimestamp()),
                 clock.instant());
@@ -168,7 +178,7 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
                 || !detach.cache().node(node, ClusterCache.FRESH).isReady()) {
             return;
         }
-        NodeMarkers.place(writer, NodeMarkers.lostNode(hold, held.getFirst()));
+        markNode(NodeMarkers.lostNode(hold, held.getFirst()));
     }
 
     private List<Pod> unscheduled(Pod marker) {

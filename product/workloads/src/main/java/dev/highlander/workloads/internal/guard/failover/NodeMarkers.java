@@ -11,8 +11,6 @@ import dev.highlander.workloads.internal.guard.pod.HelperPods;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.PodVolume;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
-import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
@@ -30,7 +28,6 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -39,8 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Pods that the leader binds to a node to keep a workload off it. Their required anti-affinity binds the scheduler, whatever the new pod prefers.
@@ -56,7 +51,6 @@ public final class NodeMarkers {
     /** The label of the marker of a stale mount; its value is the tenant. */
     public static final String STALE_MOUNT = "highlander.plexobject.io/stale-mount";
     private static final String VOLUME = "highlander.plexobject.io/volume";
-    private static final Logger log = LoggerFactory.getLogger(NodeMarkers.class);
 
     private NodeMarkers() {}
 
@@ -98,16 +92,6 @@ public final class NodeMarkers {
                         .withController(true)
                         .endOwnerReference().endMetadata());
         return marker.build();
-    }
-
-    /** Creates a marker. A rejection, as under a full quota, is only logged, because the failover goes on without the marker. */
-    static void place(ApiWriter writer, Pod marker) {
-        try {
-            writer.createIfAbsent(marker, false);
-        } catch (KubernetesClientException e) {
-            log.warn("cannot mark a lost node; the next pod may be scheduled there node={} error=\"{}\"",
-                    marker.getSpec().getNodeName(), ApiErrors.message(e));
-        }
     }
 
     /** When the kubelet first saw a marker; empty while the node is away. */
