@@ -87,6 +87,9 @@ class ServerPlacementTest {
         await().until(() -> run().result() == RunResult.Succeeded);
         assertThat(run().attemptCount()).isOne();
         assertThat(run().attempts()).extracting(Attempt::server).containsExactly("two");
+        await().untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getMessage)
+                .contains(
+                        "server one does not answer, and has not started run " + run().name() + "; another takes it"));
     }
 
     @ParameterizedTest

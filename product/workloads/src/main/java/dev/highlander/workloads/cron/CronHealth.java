@@ -6,6 +6,7 @@ import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -92,7 +93,8 @@ public final class CronHealth {
         if (pods.isEmpty()) {
             Fault warning = warnings.apply(run.job()).orElse(null);
             if (warning == null && state.now().isAfter(run.startedAt().plus(ScheduledTimes.ON_TIME))) {
-                return Reason.NoPod.fault(run.describe() + " has no pod");
+                return Reason.NoPod.fault(DisplayNames.of(run.job())
+                        + (HostProgram.isRun(run.job()) ? " has not started" : " has no pod"));
             }
             return warning;
         }
@@ -100,7 +102,7 @@ public final class CronHealth {
         pods.sort(Comparator.comparing(CronHealth::createdAt).reversed());
         for (PodFacts pod : pods) {
             if (!pod.lastError().isEmpty()) {
-                return new Fault("RunFailing", run.describe() + ": " + pod.lastError());
+                return new Fault("RunFailing", DisplayNames.of(run.job()) + ": " + pod.lastError());
             }
             Fault warning = warnings.apply(pod.pod()).orElse(null);
             if (warning != null && !GuardedPod.isAtGate(pod.pod())) {

@@ -133,7 +133,7 @@ final class OutdatedJobs {
 
     private static CronAction createSuccessor(CronState state, Run run) {
         return new CronAction.Create(RunJobs.successor(state, run),
-                run.describe() + " was not running, and the spec has changed");
+                "the run was waiting, and the spec has changed");
     }
 
     /** The time of a scheduled run that was admitted but has made no attempt; null for any other run. */

@@ -68,7 +68,7 @@ final class RepairStep {
         }
         if (state.needsNextJob(run)) {
             return new CronAction.Create(RunJobs.successor(state, run),
-                    run.describe() + (state.wasInterrupted(run) ? " was interrupted" : " failed"));
+                    "the previous attempt " + (state.wasInterrupted(run) ? "was interrupted" : "failed"));
         }
         if (run.finished()) {
             return null;

@@ -3,7 +3,6 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
@@ -315,11 +314,6 @@ public record Run(Job job) {
     public String runName() {
         String first = state().name();
         return first.isEmpty() ? name() : first;
-    }
-
-    /** Names it in a message: {@code run NAME} for a host program, whose users see no Jobs, and otherwise {@code Job NAME}. */
-    public String describe() {
-        return HostProgram.isRun(job) ? "run " + runName() : "Job " + name();
     }
 
     /** When its run was first admitted; before that, when it began to wait. */

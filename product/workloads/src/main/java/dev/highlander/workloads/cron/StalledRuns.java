@@ -5,6 +5,7 @@ import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -31,8 +32,9 @@ final class StalledRuns {
     static @Nullable Fault onLostNode(CronState state) {
         for (Pod pod : state.pods()) {
             if (isOnLostNode(pod, state.now())) {
-                return Reason.NodeLost.fault(describe(state, pod) + " is on node " + pod.getSpec().getNodeName()
-                        + ", which does not respond, so it may still be running; " + remedy(pod));
+                return Reason.NodeLost.fault(
+                        describe(state, pod) + " is on " + DisplayNames.machine(pod) + " " + pod.getSpec().getNodeName()
+                                + ", which does not respond, so it may still be running; " + remedy(pod));
             }
         }
         return null;
@@ -89,7 +91,7 @@ final class StalledRuns {
                 return "run " + run.runName();
             }
         }
-        return "the pod of a deleted run";
+        return HostProgram.isIn(pod.getSpec()) ? "a deleted run" : "the pod of a deleted run";
     }
 
     private static boolean hasLaterSuccess(CronState state, Run run) {

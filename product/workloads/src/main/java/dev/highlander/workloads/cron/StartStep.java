@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ final class StartStep {
             Instant blockedSince = state.startOf(state.policy().replacesActiveRun() ? latest : time);
             for (Run run : state.unfinished()) {
                 if (run.startedAt().isBefore(blockedSince)) {
-                    return run.describe() + " had not ended by the next time";
+                    return DisplayNames.of(run.job()) + " had not ended by the next time";
                 }
             }
         }

@@ -1,6 +1,5 @@
 package dev.highlander.workloads.internal.guard.failover;
 
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -11,6 +10,7 @@ import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.EventRecorder;
 import dev.highlander.workloads.internal.pipeline.apply.PodPlacement;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.report.Fault;
@@ -113,10 +113,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
     }
 
     private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {
-        boolean isHostProgram = HostProgram.isIn(pod.getSpec());
-        String machine = isHostProgram ? "server" : "node";
-        String program = isHostProgram ? "the program" : "pod " + pod.getMetadata().getName();
-        String removed = "removed " + program + " of " + machine + " " + pod.getSpec().getNodeName();
+        String machine = DisplayNames.machine(pod);
+        String removed = "removed " + DisplayNames.of(pod) + " of " + machine + " " + pod.getSpec().getNodeName();
         switch (cause) {
             case SILENT_NODE ->
                 events.warning(subject, Reason.PodLost, removed + ": the " + machine + " does not answer");

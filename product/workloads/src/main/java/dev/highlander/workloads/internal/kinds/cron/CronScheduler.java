@@ -22,6 +22,7 @@ import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
@@ -208,7 +209,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             return new Decision(action, Optional.empty());
         }
         Fault waiting = Reason.WaitingForGroup.fault(
-                new Run(job).describe() + " waits in concurrencyGroup " + name + " for " + blocker.get());
+                DisplayNames.of(job) + " waits in concurrencyGroup " + name + " for " + blocker.get());
         return new Decision(CronRules.decide(state, false), Optional.of(waiting));
     }
 
@@ -342,12 +343,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private HasMetadata recordEvent(CronState state, HasMetadata object, Reason reason, String cause) {
-        String name = object instanceof Job job
-                ? new Run(job).describe()
-                : object.getKind() + " " + object.getMetadata().getName();
-        // The cause of a repetition names the previous Job, which for a host program is the same run.
-        leader.events().normal(snapshot, state.cron(), reason,
-                cause.startsWith(name + " ") ? cause : name + ": " + cause);
+        leader.events().normal(snapshot, state.cron(), reason, DisplayNames.of(object) + ": " + cause);
         return object;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.kinds.cron;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.plan.Removal;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -57,7 +58,7 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
             // A pod without a Job counts, because the holder's pod can outlive its Job.
             if (!new PodFacts(pod).ended() && pod.getMetadata().getOwnerReferences().stream()
                     .noneMatch(owner -> unrelatedJobs.contains(owner.getUid()))) {
-                return Optional.of("pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod));
+                return Optional.of(DisplayNames.of(pod) + " of cron job " + workloadOf(pod));
             }
         }
         return Optional.empty();

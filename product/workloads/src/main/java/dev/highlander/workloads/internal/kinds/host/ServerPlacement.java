@@ -20,6 +20,7 @@ import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
@@ -147,7 +148,7 @@ public final class ServerPlacement {
     private void withdraw(Snapshot snapshot, Pod pod, String problem) {
         leader.api().forceDelete(pod);
         leader.events().normal(snapshot, pod, Reason.Withdrawn, "server " + pod.getSpec().getNodeName() + " " + problem
-                + ", and has not started " + pod.getMetadata().getName() + "; another takes it");
+                + ", and has not started " + DisplayNames.of(pod) + "; another takes it");
     }
 
     /** Deleting a claimed pod would cost its run a retry. While no other server is able, the node keeps trying. */

@@ -7,8 +7,10 @@ import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.attempt.IndexedPods;
 import dev.highlander.workloads.internal.pipeline.attempt.JobAttempts;
 import dev.highlander.workloads.internal.pipeline.cache.PodExits;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.report.Timestamps;
@@ -88,11 +90,10 @@ public final class AttemptReporter {
             return "pod " + attempt.pod() + ": " + attempt.message();
         }
         for (Job job : jobs) {
-            boolean recorded = JobAttempts.of(job).stream().anyMatch(other -> other.id().equals(attempt.id()));
-            if (recorded || pods.stream()
-                    .anyMatch(pod -> pod.getMetadata().getName().equals(attempt.pod())
-                            && pod.hasOwnerReferenceFor(job))) {
-                return new Run(job).describe() + ": " + attempt.message();
+            Stream<String> podsOfJob = Stream.concat(JobAttempts.of(job).stream().map(Attempt::pod),
+                    IndexedPods.of(pods).ownedBy(job).map(pod -> pod.getMetadata().getName()));
+            if (podsOfJob.anyMatch(attempt.pod()::equals)) {
+                return DisplayNames.of(job) + ": " + attempt.message();
             }
         }
         return attempt.message();

@@ -12,6 +12,7 @@ import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.snapshot.Tracker;
@@ -177,7 +178,7 @@ public final class PlanExecutor {
         if (node == null || leader.reader().isNodeLost(node)) {
             api.forceDelete(pod);
             leader.events().warning(snapshot, Reason.NodeLost,
-                    "pod " + pod.getMetadata().getName() + " is force-deleted, as node " + node
+                    DisplayNames.of(pod) + " is force-deleted, as " + DisplayNames.machine(pod) + " " + node
                             + " does not answer; if its process still runs there, there will be two");
         }
     }
@@ -199,6 +200,7 @@ public final class PlanExecutor {
     }
 
     private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
-        leader.events().normal(snapshot, object, reason, verb + " " + ObjectName.of(object) + cause);
+        String name = DisplayNames.ofHostObject(object).orElse(ObjectName.of(object).toString());
+        leader.events().normal(snapshot, object, reason, verb + " " + name + cause);
     }
 }
