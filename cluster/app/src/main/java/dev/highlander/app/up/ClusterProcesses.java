@@ -137,9 +137,9 @@ final class ClusterProcesses implements AutoCloseable {
             }
 
             KubernetesClient watcher = closing.add("client", KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
-            EventLines lines = new EventLines(output, InstantSource.system());
-            closing.add("events", lines.watchEvents(watcher));
-            closing.add("exits", lines.watchExits(watcher));
+            EventLines lines = closing.add("event lines", new EventLines(watcher, output, InstantSource.system()));
+            closing.add("events", lines.watchEvents());
+            lines.watchExits();
             ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
             int replicas = Math.max(1, size.controllers.count());
             List<Part> parts = new ArrayList<>();

@@ -3,32 +3,28 @@ package dev.highlander.app.up;
 import dev.highlander.app.controller.RecentEvents;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
-import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.render.Marks;
-import dev.highlander.workloads.render.PodTemplates;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Prints the events, warnings, starts and exits of the user's workloads. Thread-safe. */
-final class EventLines implements WorkloadListener {
+final class EventLines implements WorkloadListener, AutoCloseable {
     /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
     private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
     private static final Set<String> INFRASTRUCTURE = Set.of("Node", "Lease", "ConfigMap", "PersistentVolume",
@@ -36,35 +32,41 @@ final class EventLines implements WorkloadListener {
     /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
-    /** Jobs are not watched here. A run's Job has the name of its CronJob and one more part. */
-    private static final Pattern JOB_OF_RUN = Pattern.compile("Job (?<namespace>[^/]+)/(?<name>(?<cronJob>.+)-[^-]+)");
     private static final int REMEMBERED = 1000;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
+    private final KubernetesClient client;
+    private final HostEvents hostEvents;
     private final Output output;
     private final InstantSource clock;
+    private final Informers informers = new Informers();
+    /** Rewording an event may take a request, which the thread that delivers it must not wait for. Discards events once it is closed. */
+    private final ExecutorService printer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), Thread.ofVirtual().name("event-lines").factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
     /** Guarded by this: the reasons and messages of warnings that were printed ahead of their events. */
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
     /** Guarded by this. */
     private final Set<String> withIgnoredLimits = new HashSet<>();
-    private final Map<String, Informer<? extends HasMetadata>> informersByKind = new ConcurrentHashMap<>();
 
-    EventLines(Output output, InstantSource clock) {
+    EventLines(KubernetesClient client, Output output, InstantSource clock) {
+        this.client = client;
+        this.hostEvents = new HostEvents(client);
         this.clock = clock;
         this.output = output;
     }
 
     /** Prints a cluster's new events until it is closed; for an {@code up} whose controllers are other processes. */
-    AutoCloseable watchEvents(KubernetesClient client) {
+    AutoCloseable watchEvents() {
         return RecentEvents.ofCluster(client, clock, this::print);
     }
 
-    /** Prints the starts and exits that have no event, until it is closed. It reads pods, since no controller may run in this process. */
-    AutoCloseable watchExits(KubernetesClient client) {
-        Informers informers = new Informers();
+    /** Prints the starts and exits that have no event. It reads pods, since no controller may run in this process. */
+    void watchExits() {
         // Pods have whole seconds.
         Instant began = clock.instant().minusSeconds(1);
-        Informer<Pod> pods = informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .handler(new ResourceEventHandler<Pod>() {
+        informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .feed(pod -> pod, hostEvents::remember).handler(new ResourceEventHandler<Pod>() {
                     @Override
                     public void onAdd(Pod pod) {
                         PodLines.since(began, pod, clock.instant()).forEach(output::event);
@@ -81,35 +83,14 @@ final class EventLines implements WorkloadListener {
                         // The node reports the exits before it deletes a pod.
                     }
                 }).start();
-        informersByKind.put("Pod", pods);
-        informersByKind.put("CronJob",
-                informers.watch(client, CronJob.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER).start());
-        return informers;
+        informers.watch(client, CronJob.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .feed(cron -> cron, hostEvents::remember).start();
     }
 
-    synchronized void print(EventView event) {
-        if (!matters(event) || repeats(event)) {
-            return;
+    void print(EventView event) {
+        if (matters(event) && !repeats(event)) {
+            printer.execute(() -> hostEvents.reword(event).ifPresent(output::event));
         }
-        Matcher job = JOB_OF_RUN.matcher(event.subject());
-        boolean isJob = job.matches();
-        HasMetadata host = findHostProgram(
-                isJob ? "CronJob " + job.group("namespace") + "/" + job.group("cronJob") : event.subject());
-        if (host == null) {
-            output.event(event);
-        } else if (isJob) {
-            PodLines.ofHostJob(event, job.group("name"), host).ifPresent(output::event);
-        } else {
-            PodLines.ofHostProgram(event, host).ifPresent(output::event);
-        }
-    }
-
-    /** The pod or CronJob that a subject such as {@code Pod default/x} names; null unless it is a host program's. */
-    private @Nullable HasMetadata findHostProgram(String subject) {
-        String[] kindAndName = subject.split(" ", 2);
-        Informer<? extends HasMetadata> informer = informersByKind.get(kindAndName[0]);
-        HasMetadata object = informer == null ? null : informer.get(kindAndName[1]);
-        return object != null && HostProgram.isIn(PodTemplates.of(object).orElseThrow().getSpec()) ? object : null;
     }
 
     /** Prints a warning instead of the event that may follow it. A workload whose first object was rejected gets no event. */
@@ -124,6 +105,20 @@ final class EventLines implements WorkloadListener {
         return true;
     }
 
+    /** Stops watching for exits, and prints the events that have already arrived. */
+    @Override
+    public void close() {
+        informers.close();
+        printer.shutdown();
+        try {
+            printer.awaitTermination(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            printer.shutdownNow();
+        }
+    }
+
     /** Once for a workload, not for each run. */
     private synchronized void printIgnoredLimits(Pod pod) {
         String message = PodNotice.LIMITS_IGNORED.messageOf(pod);
@@ -133,7 +128,7 @@ final class EventLines implements WorkloadListener {
         }
     }
 
-    private boolean repeats(EventView event) {
+    private synchronized boolean repeats(EventView event) {
         if (event.reason().equals("BackoffLimitExceeded")) {
             // The controller's warning about a run also has the cause.
             String job = "Job " + event.subject().substring(event.subject().indexOf('/') + 1);

@@ -1,27 +1,23 @@
 package dev.highlander.app.up;
 
 import dev.highlander.console.model.EventView;
-import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.render.MarkedObject;
-import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Timestamps;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The lines that {@code up} prints for a pod's status and for a host program's events. Those of a host program name its workload, run and server
- * instead of its pod or Job. A failure gets its line from the controller's warning, and the start of a container from its event.
+ * The lines that {@code up} prints for a pod's status. Those of a host program name its workload, run and server instead of its pod. A failure
+ * gets its line from the controller's warning, and the start of a container from its event.
  */
 final class PodLines {
     private PodLines() {}
@@ -46,29 +42,6 @@ final class PodLines {
         return lines;
     }
 
-    /** Rewords an event of a host program's pod or CronJob; empty if the pod's status gives that line. */
-    static Optional<EventView> ofHostProgram(EventView event, HasMetadata object) {
-        if (event.reason().equals("Started")) {
-            return Optional.empty();
-        }
-        if (object instanceof Pod pod && event.message().startsWith("Stopping container")) {
-            return Optional.of(new EventView(event.at(), false, "Stopping", subject(pod), where(pod), 1));
-        }
-        String message = event.message().replace(event.subject(), object instanceof Pod ? "the program" : "the job");
-        return Optional.of(
-                new EventView(event.at(), event.warning(), event.reason(), subject(object), message, event.count()));
-    }
-
-    /** Rewords an event of a host program's Job; empty if the controller's warnings about the failed attempts give that line. */
-    static Optional<EventView> ofHostJob(EventView event, String job, HasMetadata cronJob) {
-        if (event.reason().equals("BackoffLimitExceeded")) {
-            return Optional.empty();
-        }
-        String message = "run " + job + ": " + event.message().replaceFirst("^Job ", "it ");
-        return Optional.of(
-                new EventView(event.at(), event.warning(), event.reason(), subject(cronJob), message, event.count()));
-    }
-
     /** The attempts of a host program whose command has started. */
     private static List<Attempt> starts(Pod pod) {
         if (!HostProgram.isIn(pod.getSpec())) {
@@ -85,12 +58,10 @@ final class PodLines {
     }
 
     private static Optional<EventView> exited(Pod pod, Attempt attempt, Instant now) {
-        String run = runOf(pod);
         String message;
         if (attempt.result() == RunResult.Succeeded) {
-            String program = run == null ? "the program" : "run " + run;
-            message = (HostProgram.isIn(pod.getSpec()) ? program : "main") + " exited with code 0";
-        } else if (attempt.result() == RunResult.Interrupted && run == null) {
+            message = DisplayNames.ofHostObject(pod).orElse("main") + " exited with code 0";
+        } else if (attempt.result() == RunResult.Interrupted && DisplayNames.jobOf(pod) == null) {
             // Only its Job can tell an interrupted run from one that was stopped or timed out.
             message = HostProgram.isIn(pod.getSpec()) ? interruptionOnServer(attempt) : attempt.message();
         } else {
@@ -106,26 +77,15 @@ final class PodLines {
         return attempt.message().replace("its pod was deleted", "the program was stopped");
     }
 
-    private static String subject(HasMetadata object) {
-        Optional<WorkloadKey> workload = new MarkedObject(object).workload();
-        return workload.isPresent() && HostProgram.isIn(PodTemplates.of(object).orElseThrow().getSpec())
+    private static String subject(Pod pod) {
+        Optional<WorkloadKey> workload = new MarkedObject(pod).workload();
+        return workload.isPresent() && HostProgram.isIn(pod.getSpec())
                 ? workload.get().toString()
-                : object.getKind() + " " + object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+                : "Pod " + pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
     }
 
     private static String where(Pod pod) {
-        String run = runOf(pod);
-        return (run == null ? "" : "run " + run + " ") + "on server " + pod.getSpec().getNodeName();
-    }
-
-    /** A run has the name of its first Job. Null for a worker. */
-    private static @Nullable String runOf(Pod pod) {
-        for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
-            if ("Job".equals(owner.getKind())) {
-                String first = new MarkedObject(pod).annotation(ArchivedLog.RUN_ANNOTATION);
-                return first.isEmpty() ? owner.getName() : first;
-            }
-        }
-        return null;
+        String run = DisplayNames.jobOf(pod) == null ? "" : DisplayNames.of(pod) + " ";
+        return run + "on server " + pod.getSpec().getNodeName();
     }
 }

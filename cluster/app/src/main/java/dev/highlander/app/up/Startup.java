@@ -133,7 +133,7 @@ final class Startup {
         Cluster cluster = startCluster();
         endFormerNodes(cluster);
         EventLines events = printExits(cluster);
-        closing.add("events", events.watchEvents(cluster.client()));
+        closing.add("events", events.watchEvents());
         ChildProcesses controllers = startChildControllers(cluster);
         closing.add("start hold", new ChildControllersHold(cluster.hold(), config, cluster.client(), time, clock));
         watchShortages();
@@ -184,8 +184,8 @@ final class Startup {
     }
 
     private EventLines printExits(Cluster cluster) {
-        EventLines events = new EventLines(output, clock);
-        closing.add("exits", events.watchExits(cluster.client()));
+        EventLines events = closing.add("event lines", new EventLines(cluster.client(), output, clock));
+        events.watchExits();
         return events;
     }
 

@@ -29,7 +29,7 @@ class HostLinesTest {
 
             await().until(() -> world.cli("run", "bad-job").code() == 0);
             awaitLine(world, "AttemptFailed +cronjob default/bad-job +run bad-job-\\w{5}: main exited with code 3");
-            awaitLine(world, "Created +cronjob default/bad-job +run bad-job-\\w{5} failed");
+            awaitLine(world, "Created +cronjob default/bad-job +run bad-job-\\w{5}: the previous attempt failed");
             awaitLine(world, "LastRunFailed +cronjob default/bad-job +its last run, bad-job-\\w{5}, did not succeed");
 
             await().until(() -> world.cli("run", "slow-job").code() == 0);
@@ -39,7 +39,7 @@ class HostLinesTest {
             Files.writeString(folder.resolve("config.yaml"), CONFIG.formatted("700"));
             awaitLine(world, "Interrupted +process default/edited +the program was stopped");
 
-            assertThat(world.said()).doesNotContain("Job ", "BackoffLimitExceeded")
+            assertThat(world.said()).doesNotContain("Job ", "Pod default", "BackoffLimitExceeded")
                     .doesNotContainPattern("pod (crashing|bad-job|was deleted)");
         }
     }

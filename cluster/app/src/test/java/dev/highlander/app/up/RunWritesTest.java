@@ -43,6 +43,7 @@ class RunWritesTest {
             assertThat(world.cli("run", "host", "--wait").code()).isZero();
             await().until(() -> jobs(kubectl, "host").size() == 1 && pods(kubectl, "host").size() == 1);
             String second = jobs(kubectl, "host").getFirst().getMetadata().getName();
+            await().until(() -> world.said().contains("run " + second + " exited with code 0"));
             for (String run : List.of(first, second)) {
                 assertThat(world.said()).containsOnlyOnce("run " + run + " on server").containsPattern(
                         "(?s)Started +cronjob default/host +run " + run + ".*Succeeded +cronjob default/host +run "
@@ -53,7 +54,8 @@ class RunWritesTest {
             await().untilAsserted(() -> assertThat(reasons(kubectl, "container-"))
                     .contains("SuccessfulCreate", "Scheduled", "Started", "Completed"));
             assertThat(reasons(kubectl, "host-")).isEmpty();
-            assertThat(world.said()).doesNotContain("Pod default/host").contains("Started container main");
+            await().until(() -> world.said().contains("Started container main"));
+            assertThat(world.said()).doesNotContain("Pod default/host");
             assertThat(managers(pods(kubectl, "host"))).isEmpty();
             assertThat(managers(jobs(kubectl, "host"))).isEmpty();
             assertThat(managers(pods(kubectl, "container"))).isNotEmpty();
