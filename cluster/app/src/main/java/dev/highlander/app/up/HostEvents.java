@@ -74,7 +74,7 @@ final class HostEvents {
         }
         String message = event.subject().startsWith("Job ")
                 ? name + ": " + event.message().replaceFirst("^Job ", "it ")
-                : event.message();
+                : event.message().replace(event.subject(), name);
         return Optional
                 .of(new EventView(event.at(), event.warning(), event.reason(), key.toString(), message, event.count()));
     }

@@ -35,7 +35,7 @@ class HostEventsTest {
                 .withNewSpec().withSchedule("* * * * *").withNewJobTemplate().withNewSpec().withNewTemplate()
                 .withSpec(hostProgram()).endTemplate().endSpec().endJobTemplate().endSpec().build()).create();
 
-        assertThat(line("CronJob default/report", "Created", "created the job"))
+        assertThat(line("CronJob default/report", "Created", "created CronJob default/report"))
                 .isEqualTo("cronjob default/report: created the job");
     }
 

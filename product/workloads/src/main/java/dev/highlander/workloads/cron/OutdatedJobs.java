@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -133,7 +134,7 @@ final class OutdatedJobs {
 
     private static CronAction createSuccessor(CronState state, Run run) {
         return new CronAction.Create(RunJobs.successor(state, run),
-                "the run was waiting, and the spec has changed");
+                DisplayNames.ofPrevious(run.job()) + " was not running, and the spec has changed");
     }
 
     /** The time of a scheduled run that was admitted but has made no attempt; null for any other run. */

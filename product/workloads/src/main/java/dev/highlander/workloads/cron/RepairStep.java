@@ -3,6 +3,7 @@ package dev.highlander.workloads.cron;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.pipeline.plan.Removal;
+import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
@@ -68,7 +69,7 @@ final class RepairStep {
         }
         if (state.needsNextJob(run)) {
             return new CronAction.Create(RunJobs.successor(state, run),
-                    "the previous attempt " + (state.wasInterrupted(run) ? "was interrupted" : "failed"));
+                    DisplayNames.ofPrevious(run.job()) + (state.wasInterrupted(run) ? " was interrupted" : " failed"));
         }
         if (run.finished()) {
             return null;

@@ -200,7 +200,6 @@ public final class PlanExecutor {
     }
 
     private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
-        String name = DisplayNames.ofHostObject(object).orElse(ObjectName.of(object).toString());
-        leader.events().normal(snapshot, object, reason, verb + " " + name + cause);
+        leader.events().normal(snapshot, object, reason, verb + " " + ObjectName.of(object) + cause);
     }
 }

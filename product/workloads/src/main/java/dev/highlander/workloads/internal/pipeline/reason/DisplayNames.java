@@ -37,6 +37,11 @@ public final class DisplayNames {
         };
     }
 
+    /** Names a Job in a message about its successor, which for a host program has the same run's name. */
+    public static String ofPrevious(Job job) {
+        return ofHostObject(job).isPresent() ? "the previous attempt" : of(job);
+    }
+
     /** The word for the machine of a pod: {@code server} or {@code node}. */
     public static String machine(Pod pod) {
         return HostProgram.isIn(pod.getSpec()) ? "server" : "node";
