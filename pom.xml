@@ -6,7 +6,7 @@
 
   <groupId>dev.highlander</groupId>
   <artifactId>highlander</artifactId>
-  <version>0.10.0-SNAPSHOT</version>
+  <version>0.11.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Highlander</name>
   <description>Exactly one owner: for controllers, workloads and shards.</description>

@@ -11,10 +11,10 @@ spec:
           volumeMounts: [{name: highlander-tools, mountPath: /tools}]
       containers:
         - name: highlander
-          image: registry.example.com/team/k8-highlander:0.10.0-SNAPSHOT
+          image: registry.example.com/team/k8-highlander:0.11.0-SNAPSHOT
           command: [/var/run/argocd/argocd-cmp-server]
           env:
-            - {name: GUARD_IMAGE, value: "registry.example.com/team/k8-highlander:0.10.0-SNAPSHOT"}
+            - {name: GUARD_IMAGE, value: "registry.example.com/team/k8-highlander:0.11.0-SNAPSHOT"}
             - {name: HOME, value: /tmp}
           securityContext: {runAsNonRoot: true, runAsUser: 999, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}
           volumeMounts:

@@ -4,7 +4,7 @@ kind: CustomResourceDefinition
 metadata:
   name: shardconfigs.shard.io
   annotations:
-    highlander.plexobject.io/release: 0.10.0
+    highlander.plexobject.io/release: 0.11.0
 spec:
   group: shard.io
   scope: Namespaced

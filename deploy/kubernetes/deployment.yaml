@@ -490,7 +490,7 @@ spec:
                     highlander.plexobject.io/controls: "default"
       containers:
         - name: controller
-          image: "k8-highlander:0.10.0-SNAPSHOT"
+          image: "k8-highlander:0.11.0-SNAPSHOT"
           imagePullPolicy: IfNotPresent
           args: ["controller"]
           env:

@@ -14,4 +14,4 @@ configMapGenerator:
       - config.yaml
 images:
   - name: k8-highlander
-    newTag: 0.10.0-SNAPSHOT
+    newTag: 0.11.0-SNAPSHOT

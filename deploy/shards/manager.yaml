@@ -274,8 +274,8 @@ spec:
           type: RuntimeDefault
       containers:
         - name: manager
-          image: "k8-highlander:0.10.0-SNAPSHOT"
-          args: ["shards", "manager", "--worker-image", "k8-highlander:0.10.0-SNAPSHOT", "--health-port", "9781"]
+          image: "k8-highlander:0.11.0-SNAPSHOT"
+          args: ["shards", "manager", "--worker-image", "k8-highlander:0.11.0-SNAPSHOT", "--health-port", "9781"]
           ports:
             - name: health
               containerPort: 9781

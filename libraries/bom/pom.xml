@@ -7,7 +7,7 @@
   <!-- No parent: whoever imports this would also get the parent's versions of JUnit, Jackson and Jetty. -->
   <groupId>dev.highlander</groupId>
   <artifactId>highlander-bom</artifactId>
-  <version>0.10.0-SNAPSHOT</version>
+  <version>0.11.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Highlander :: libraries/bom</name>
   <description>The versions of the artifacts that applications depend on.</description>

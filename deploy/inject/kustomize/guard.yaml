@@ -8,7 +8,7 @@ metadata:
     config.kubernetes.io/function: |
       exec: {path: ./highlander-inject}
 spec:
-  image: registry.example.com/team/k8-highlander:0.10.0-SNAPSHOT
+  image: registry.example.com/team/k8-highlander:0.11.0-SNAPSHOT
   leaseDuration: 15s
   # Fail if a registry is down, instead of leaving a sidecar unguarded.
   strict: true

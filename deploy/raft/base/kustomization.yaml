@@ -16,4 +16,4 @@ configMapGenerator:
 images:
   - name: highlander
     newName: k8-highlander
-    newTag: 0.10.0-SNAPSHOT
+    newTag: 0.11.0-SNAPSHOT

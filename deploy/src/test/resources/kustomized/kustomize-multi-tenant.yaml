@@ -1238,7 +1238,7 @@ spec:
           value: info
         - name: HIGHLANDER_LOG_FORMAT
           value: json
-        image: k8-highlander:0.10.0-SNAPSHOT
+        image: k8-highlander:0.11.0-SNAPSHOT
         imagePullPolicy: IfNotPresent
         livenessProbe:
           exec:
@@ -1388,7 +1388,7 @@ spec:
           value: info
         - name: HIGHLANDER_LOG_FORMAT
           value: json
-        image: k8-highlander:0.10.0-SNAPSHOT
+        image: k8-highlander:0.11.0-SNAPSHOT
         imagePullPolicy: IfNotPresent
         livenessProbe:
           exec:

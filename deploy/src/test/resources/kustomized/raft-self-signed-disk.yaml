@@ -464,7 +464,7 @@ spec:
           value: /etc/highlander/raft
         - name: HIGHLANDER_RAFT_DATA_DIR
           value: /var/lib/highlander/raft
-        image: k8-highlander:0.10.0-SNAPSHOT
+        image: k8-highlander:0.11.0-SNAPSHOT
         livenessProbe:
           exec:
             command:

@@ -459,7 +459,7 @@ spec:
           value: dns:highlander-headless.highlander.svc:7070
         - name: HIGHLANDER_RAFT_TLS_DIR
           value: /etc/highlander/raft
-        image: k8-highlander:0.10.0-SNAPSHOT
+        image: k8-highlander:0.11.0-SNAPSHOT
         livenessProbe:
           exec:
             command:

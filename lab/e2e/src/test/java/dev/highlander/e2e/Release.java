@@ -8,7 +8,7 @@ import java.util.List;
  */
 record Release(Cluster cluster, String name, Controllers controllers) {
     static final String CHART = "deploy/helm/k8-highlander";
-    static final String TAG = "0.10.0-SNAPSHOT";
+    static final String TAG = "0.11.0-SNAPSHOT";
     static final String IMAGE = "k8-highlander:" + TAG;
     private static final String SHARED = "shared";
     private static final String DOCUMENTED_VALUES = "allNamespaces: true\n";

@@ -20,7 +20,7 @@ final class DefinitionWriter {
             # Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
             """;
     /** scripts/version sets it. */
-    private static final String RELEASE = "0.10.0";
+    private static final String RELEASE = "0.11.0";
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private final ObjectNode definition = JSON.objectNode();
