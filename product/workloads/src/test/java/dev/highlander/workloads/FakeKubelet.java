@@ -147,8 +147,8 @@ final class FakeKubelet {
             }
             end(pod, 0, "Succeeded", "");
         } else if (!new PodFacts(pod).ended()) {
-            patchStatus(pod,
-                    "{'phase':'Failed','conditions':[{'type':'ContainersReady','status':'False','reason':'PodFailed'}]}");
+            patchStatus(pod, "{'phase':'Failed','conditions':[{'type':'ContainersReady','status':'False'},"
+                    + "{'type':'highlander.plexobject.io/NeverStarted','status':'True','message':'confirmed'}]}");
         }
         client.raw(path(pod), "DELETE",
                 Map.of("gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.getMetadata().getUid())));

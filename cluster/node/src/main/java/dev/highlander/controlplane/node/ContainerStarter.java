@@ -83,12 +83,18 @@ final class ContainerStarter {
     void start(Pod pod, Action.Start start, PodState work) throws InterruptedException {
         Container container = start.container();
         boolean spawnedBefore = work.programSpawned;
+        Map<String, Integer> claimedBefore = work.claimed;
         work.machineFault = "";
         try {
             if (!runtime.virtual() && !provide(pod, start, work)) {
                 return;
             }
             Launch launch = runtime.virtual() ? Launches.virtual(pod, start) : resolve(pod, start, work);
+            if (!StartClaims.claimAttempt(pod, start.attempt(), work, reports)) {
+                work.obstacles.put(container.getName(),
+                        new Obstacle("ContainerCreating", "", clock.instant().plus(PodReconciler.AFTER_CONFLICT)));
+                return;
+            }
             LifecycleHandler hook = container.getLifecycle() == null ? null : container.getLifecycle().getPostStart();
             boolean hooked = hook != null && !runtime.virtual();
             if (hooked) {
@@ -116,6 +122,7 @@ final class ContainerStarter {
             }
         } catch (StartRefused e) {
             work.programSpawned = spawnedBefore;
+            work.claimed = claimedBefore;
             if (e.reason().equals(MachineFaults.REASON) && e.getCause() instanceof IOException fault) {
                 health.failed(work, fault);
             }

@@ -7,6 +7,7 @@ import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -28,6 +29,10 @@ final class PodNotices {
     private PodNotices() {}
 
     static void addTo(PodStatus status, Pod pod, ContainerRuntime runtime, PodState work) throws IOException {
+        StartClaims.addTo(status, pod, work);
+        if (hasNeverStarted(status, pod, work)) {
+            PodNotice.NEVER_STARTED.set(status, "it was deleted before its node started the program");
+        }
         if (HostProgram.hasMode(pod.getSpec(), HostProgram.Mode.PROCESS)) {
             PodNotice.COMMAND_PID.set(status, commandPid(status, pod, runtime));
         }
@@ -44,6 +49,15 @@ final class PodNotices {
                     runtime.lacks().contains(Lack.MOUNTS) ? unmountedClaim(pod, directories) : "");
         }
         PodNotice.LIMITS_IGNORED.set(status, ignoredLimits(pod, runtime.lacks()));
+    }
+
+    /** Only a claim makes a missing trace a proof. A pod that the node has refused has a reason, and may have started. */
+    private static boolean hasNeverStarted(PodStatus status, Pod pod, PodState work) {
+        if (!pod.isMarkedForDeletion() || !StartClaim.mustNotRepeat(pod) || work.programSpawned
+                || !"Failed".equals(status.getPhase()) || status.getReason() != null) {
+            return false;
+        }
+        return status.getContainerStatuses().stream().allMatch(container -> container.getState().getWaiting() != null);
     }
 
     /** The guard's init containers always have limits, which the user has not asked for. */

@@ -20,6 +20,7 @@ import dev.highlander.reconcile.Reconciler;
 import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.io.IOException;
@@ -51,7 +52,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     /** The maximum planning rounds per reconciliation. Starting one container may unblock the next at once. */
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
-    private static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
+    static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
     private static final Duration AGENT_POLL = Duration.ofMillis(100);
     private static final Duration HOLD_POLL = Duration.ofMillis(100);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
@@ -147,8 +148,8 @@ final class PodReconciler implements Reconciler<PodUid> {
             return Outcome.again(RETRY);
         }
         Optional<ObservedPod> before = runtime.observe(uid);
-        if (before.isEmpty() && ended(pod)) {
-            // The pod finished before this agent saw it, so at most its deletion remains.
+        if (ended(pod) && (before.isEmpty() || (!before.get().lives() && showsEveryExit(pod)))) {
+            // At most the deletion remains. After a power cut, the stored status knows more than the runtime's files.
             return pod.getMetadata().getDeletionTimestamp() == null ? Outcome.done() : reports.delete(pod);
         }
         PodRecord record = before.map(ObservedPod::record).orElse(null);
@@ -157,7 +158,12 @@ final class PodReconciler implements Reconciler<PodUid> {
                     EpochFence.of(pod).orElse(0L),
                     grace(pod), clock.instant());
         }
-        boolean begun = before.map(seen -> !seen.containers().isEmpty()).orElse(false);
+        Map<String, ContainerHistory> traces = before.map(ObservedPod::containers).orElse(Map.of());
+        if (StartClaims.isOfEarlierProcess(pod, work)) {
+            work.claimed = StartClaims.attemptsOf(pod);
+            work.lost.find(pod, work.claimed, traces, clock.instant());
+        }
+        boolean begun = !work.lost.addTo(traces).isEmpty();
         // Programs that have outlived the last agent go on, and restart as usual.
         work.held = !pod.isMarkedForDeletion() && !ended(pod) && before.filter(ObservedPod::lives).isEmpty()
                 && held.test(pod);
@@ -179,7 +185,7 @@ final class PodReconciler implements Reconciler<PodUid> {
             FailingGuard.refusal(pod, before.get().containers(), runtime)
                     .ifPresent(why -> work.eviction = Optional.of(why));
         }
-        Optional<Refusal> refusal = work.eviction;
+        Optional<Refusal> refusal = work.eviction.isPresent() ? work.eviction : work.lost.refusal(pod);
         try {
             if (refusal.isEmpty()) {
                 refusal = begun ? noteEpoch(pod) : refusal(uid, pod, work);
@@ -200,8 +206,9 @@ final class PodReconciler implements Reconciler<PodUid> {
         return turn(uid, pod, record, work, refusal, preparation);
     }
 
-    private Outcome turn(PodUid uid, Pod pod, PodRecord record, PodState work, Optional<Refusal> refusal,
+    private Outcome turn(PodUid uid, Pod current, PodRecord record, PodState work, Optional<Refusal> refusal,
             Optional<Obstacle> preparation) throws IOException, InterruptedException {
+        Pod pod = current;
         PodPlan plan = null;
         for (int round = 0; round < ROUNDS; round++) {
             Map<String, ContainerHistory> containers = runtime.observe(uid).map(ObservedPod::containers)
@@ -210,6 +217,7 @@ final class PodReconciler implements Reconciler<PodUid> {
             if (!perform(plan, pod, work)) {
                 break;
             }
+            pod = work.latest(pod); // a start may have written its claim
         }
         if (plan == null) {
             throw new IllegalStateException("no round was run");
@@ -258,8 +266,9 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    private PodView view(Pod pod, PodRecord record, PodState work, Map<String, ContainerHistory> containers,
+    private PodView view(Pod pod, PodRecord record, PodState work, Map<String, ContainerHistory> traces,
             Optional<Refusal> refusal, Optional<Obstacle> preparation) {
+        Map<String, ContainerHistory> containers = work.lost.addTo(traces);
         boolean ending = pod.getMetadata().getDeletionTimestamp() != null || refusal.isPresent() || ended(pod);
         Map<String, Health> health = new HashMap<>();
         for (Container container : ClientReferences.containers(pod)) {
@@ -280,7 +289,8 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                UnsupportedFeatures.of(pod, runtime, work), interrupted(containers), clock.instant(), beforeReboot);
+                UnsupportedFeatures.of(pod, runtime, work), interrupted(containers), clock.instant(),
+                work.lost.addToEarlierBoot(beforeReboot));
     }
 
     /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */
@@ -364,6 +374,12 @@ final class PodReconciler implements Reconciler<PodUid> {
 
     private static boolean ended(PodStatus status) {
         return "Succeeded".equals(status.getPhase()) || "Failed".equals(status.getPhase());
+    }
+
+    private static boolean showsEveryExit(Pod pod) {
+        List<ContainerStatus> containers = pod.getStatus().getContainerStatuses();
+        return !containers.isEmpty() && containers.stream()
+                .allMatch(container -> container.getState() != null && container.getState().getTerminated() != null);
     }
 
     private static Duration grace(Pod pod) {

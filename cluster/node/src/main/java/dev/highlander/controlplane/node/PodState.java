@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +54,12 @@ final class PodState {
     @Nullable
     Obstacle preparation;
     int preparationFailures;
-    /** Whether this agent has sent a claim of the pod, whose response may have been lost. */
-    boolean claimSent;
+    /** Tells this agent's claims of the pod from those of an earlier agent. */
+    final String claimant = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    int claimsSent;
+    /** The number of the last claimed attempt that may have started, by container. The map is replaced, never modified. */
+    Map<String, Integer> claimed = Map.of();
+    final LostAttempts lost = new LostAttempts();
     /** Whether this agent may have started one of the pod's app containers. */
     boolean programSpawned;
     /** Whether this agent has sent the removal of its claim, whose response may have been lost. */
@@ -76,6 +82,11 @@ final class PodState {
     @Nullable
     Instant unreportedSince;
     boolean toldLacks;
+
+    /** The pod with the status that this reconciliation has written meanwhile, if any. */
+    Pod latest(Pod pod) {
+        return written == null ? pod : written;
+    }
 
     /** Returns an attempt's probe and hook results. */
     Health health(Attempt attempt, String container) {

@@ -11,6 +11,7 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
@@ -21,6 +22,7 @@ import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
@@ -61,7 +63,7 @@ class StartAndGiveBackTest {
     @AutoClose
     private final Events events = new Events(client, "test", null, time.clock(), time);
     private final PodReports reports = new PodReports(client, events);
-    private final SimulatedRuntime containers = new SimulatedRuntime(time.clock());
+    private SimulatedRuntime containers = new SimulatedRuntime(time.clock());
     private final ContainerRuntime runtime = (ContainerRuntime) Proxy.newProxyInstance(getClass().getClassLoader(),
             new Class<?>[]{ContainerRuntime.class}, this::callRuntime);
     @AutoClose
@@ -119,6 +121,132 @@ class StartAndGiveBackTest {
 
         assertThat(starts).isZero();
         assertThat(stored().getStatus().getReason()).isEqualTo("MayHaveStarted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "run with failover", "process that starts once"})
+    void aPowerCutThatErasesAStartDoesNotRepeatIt(String kind) throws Exception {
+        PodBuilder pod = switch (kind) {
+            case "run" -> plainRun("Never");
+            case "run with failover" -> run().editSpec().withRestartPolicy("Never").endSpec();
+            default -> process().editMetadata().addToAnnotations(StartClaim.START_ONCE, "true").endMetadata();
+        };
+        Pod unclaimed = create(pod);
+        beforeStart = () -> assertThat(stored()).matches(StartClaim::isMade);
+        reconcile(unclaimed);
+
+        cutPower();
+        reconcile(unclaimed); // a cache that is behind
+        time.pass(Duration.ofMinutes(1));
+        reconcile(stored());
+
+        assertThat(starts).isOne();
+        assertThat(stored()).matches(StartClaim::isRefused);
+        assertThat(stored().getStatus().getPhase()).isEqualTo("Failed");
+    }
+
+    @Test
+    void aProcessThatMayRestartIsNotClaimed() throws Exception {
+        reconcile(create(process()));
+        assertThat(StartClaim.isMade(stored())).isFalse();
+
+        cutPower();
+        reconcile(stored());
+
+        assertThat(starts).isEqualTo(2);
+    }
+
+    @Test
+    void aRetryInPlaceThatAPowerCutHasErasedCounts() throws Exception {
+        reconcile(create(plainRun("OnFailure")));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        time.pass(Duration.ofMinutes(1));
+        reconcile(stored());
+        assertThat(StartClaims.attemptsOf(stored())).containsEntry("main", 1);
+
+        cutPower();
+        reconcile(stored());
+
+        assertThat(starts).isEqualTo(3);
+        ContainerStatus main = NodeFixture.main(stored());
+        assertThat(main.getRestartCount()).isEqualTo(2);
+        assertThat(main.getLastState().getTerminated().getReason()).isEqualTo("ContainerStatusUnknown");
+        assertThat(StartClaims.attemptsOf(stored())).containsEntry("main", 2);
+    }
+
+    @Test
+    void aClaimedRunGoesOnAfterARestartOfTheNode() throws Exception {
+        reconcile(create(plainRun("Never")));
+
+        node = newProcess();
+        reconcile(stored());
+
+        assertThat(starts).isOne();
+        assertThat(stored().getStatus().getPhase()).isEqualTo("Running");
+        assertThat(stored()).matches(StartClaim::isMade);
+    }
+
+    @Test
+    void aRunWhoseStartWasRefusedStillStartsAfterARestartOfTheNode() throws Exception {
+        failStarts(MachineFaults.refusal(new IOException("cannot fork")));
+        reconcile(create(plainRun("Never")));
+        beforeStart = () -> true;
+
+        cutPower();
+        reconcile(stored());
+
+        assertThat(starts).isOne();
+    }
+
+    @Test
+    void aRunWhoseStartHasAnUnknownOutcomeIsRefusedAfterAPowerCut() throws Exception {
+        failStarts(new IOException("cannot read what the supervisor has written"));
+        reconcile(create(plainRun("Never")));
+        failStarts(MachineFaults.refusal(new IOException("cannot fork")));
+        time.pass(Duration.ofMinutes(1));
+        reconcile(stored());
+        beforeStart = () -> true;
+
+        cutPower();
+        reconcile(stored());
+
+        assertThat(starts).isZero();
+        assertThat(stored()).matches(StartClaim::isRefused);
+    }
+
+    @Test
+    void aReportedExitStaysWhenAPowerCutErasesItsFiles() throws Exception {
+        reconcile(create(plainRun("Never")));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        reconcile(stored());
+        Pod ended = stored();
+        PodRecord record = containers.observe(uid(ended)).orElseThrow().record();
+
+        cutPower();
+        containers.open(record);
+        reconcile(ended);
+
+        assertThat(stored()).isEqualTo(ended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void theNodeConfirmsThatADeletedRunNeverStartedOnlyIfItHasNoClaim(boolean started, boolean powerCut)
+            throws Exception {
+        held = !started;
+        Pod pod = create(plainRun("Never").editMetadata().withFinalizers("example.com/keep").endMetadata());
+        reconcile(pod);
+        if (powerCut) {
+            cutPower();
+        } else if (started) {
+            containers.kill(new Attempt(uid(pod), "main", 0));
+        }
+        client.resource(pod).delete();
+
+        reconcile(stored());
+
+        assertThat(stored().getStatus().getPhase()).isEqualTo("Failed");
+        assertThat(PodNotice.NEVER_STARTED.messageOf(stored()).isEmpty()).isEqualTo(started);
     }
 
     @ParameterizedTest
@@ -259,6 +387,12 @@ class StartAndGiveBackTest {
         assertThat(stored()).matches(StartClaim::isMade);
     }
 
+    /** Leaves the node no trace of what it has started. */
+    private void cutPower() throws IOException {
+        containers = new SimulatedRuntime(time.clock());
+        node = newProcess();
+    }
+
     private void failStarts(Exception failure) {
         beforeStart = () -> {
             throw failure;
@@ -301,9 +435,17 @@ class StartAndGiveBackTest {
     }
 
     private PodBuilder run() {
-        return NodeFixture.pod(name, "true").editMetadata().addToAnnotations(StartClaim.FAILOVER, "*")
-                .addToAnnotations(EpochFence.ANNOTATION, "5").addNewOwnerReference().withApiVersion("batch/v1")
-                .withKind("Job").withName("job").withUid("job").endOwnerReference().endMetadata();
+        return plainRun("Always").editMetadata().addToAnnotations(StartClaim.FAILOVER, "*").endMetadata();
+    }
+
+    private PodBuilder plainRun(String restartPolicy) {
+        return NodeFixture.pod(name, "true").editMetadata().addToAnnotations(EpochFence.ANNOTATION, "5")
+                .addNewOwnerReference().withApiVersion("batch/v1").withKind("Job").withName("job").withUid("job")
+                .endOwnerReference().endMetadata().editSpec().withRestartPolicy(restartPolicy).endSpec();
+    }
+
+    private PodBuilder process() {
+        return NodeFixture.pod(name, "true").editSpec().withRestartPolicy("Never").endSpec();
     }
 
     private Pod create(PodBuilder pod) {

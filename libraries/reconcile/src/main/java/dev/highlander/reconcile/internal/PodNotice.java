@@ -24,6 +24,8 @@ public enum PodNotice {
     CLAIM_NOT_MOUNTED("ClaimNotMounted"),
     /** The node may have started the pod; see {@link StartClaim}. */
     START_CLAIMED("StartClaimed"),
+    /** The node confirms, in the last status of a run's deleted pod, that it has started no app container. */
+    NEVER_STARTED("NeverStarted"),
     /** A start has failed on a fork or a write of the machine, and the node retries it. */
     START_FAILING("StartFailing"),
     /** The node has just started, and holds the pod back until it is known to match its workload. */

@@ -5,10 +5,15 @@ import io.fabric8.kubernetes.api.model.Pod;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the pod of a program with {@code failover} may have started.
+ * A node's record in the store that it is about to start a pod's program.
+ *
+ * <p>A power cut can erase the node's own trace of a start. So the node claims each attempt that {@link #mustNotRepeat},
+ * and after a restart it counts a claimed attempt without a trace as one that has run.
+ *
+ * <p>A node of 0.10.0 claims only pods with {@code failover}, so only for those does the leader rely on a missing claim:
  *
  * <ol>
- * <li>Its node claims it by a conditional write of its status, and starts nothing before that has succeeded.
+ * <li>Its node claims such a pod by a conditional write of its status, and starts nothing before that has succeeded.
  * <li>A node does not claim a pod that is being deleted.
  * <li>So a pod that is deleted without a claim has never started. It is <em>withdrawn</em>, and is no attempt of its
  *     run.
@@ -18,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * process that has claimed the pod and never spawned its program then removes the claim, and never starts that pod.
  */
 public final class StartClaim {
-    /** Annotation of the pods that need a claim: the preferred server, or {@link #ANY_SERVER}. */
+    /** Annotation of the pods with {@code failover}: the preferred server, or {@link #ANY_SERVER}. */
     public static final String FAILOVER = "highlander.plexobject.io/failover";
     public static final String ANY_SERVER = "*";
     /** Annotation of any run's pod: the database has lost changes, and the run may have started among them. */
@@ -27,8 +32,24 @@ public final class StartClaim {
     /** Annotation of a claimed pod, by which the leader asks its node to remove the claim. */
     public static final String GIVE_BACK = "highlander.plexobject.io/give-back";
 
+    /** Annotation of the pod of a process that must not restart. */
+    public static final String START_ONCE = "highlander.plexobject.io/start-once";
+    /** The reason of a pod that its node has refused, because the program may have run already. */
+    public static final String MAY_HAVE_STARTED = "MayHaveStarted";
+
     private StartClaim() {}
 
+    /** Whether the pod belongs to a Job, or to a process that must not restart. */
+    public static boolean mustNotRepeat(Pod pod) {
+        return has(pod.getMetadata(), START_ONCE)
+                || pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> "Job".equals(owner.getKind()));
+    }
+
+    public static boolean isRefused(Pod pod) {
+        return pod.getStatus() != null && MAY_HAVE_STARTED.equals(pod.getStatus().getReason());
+    }
+
+    /** Whether every node claims the pod before it starts anything of it. */
     public static boolean isRequired(Pod pod) {
         return has(pod.getMetadata(), FAILOVER);
     }

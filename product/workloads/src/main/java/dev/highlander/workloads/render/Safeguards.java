@@ -1,6 +1,8 @@
 package dev.highlander.workloads.render;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.Sidecar;
@@ -59,12 +61,21 @@ public record Safeguards(String program, String template, boolean modernCluster)
         if (spec instanceof CronJobSpec cron && !Retries.areInPlace(cron)) {
             pod.getSpec().setRestartPolicy(RestartPolicy.Never.name());
         }
+        if (spec instanceof ProcessSpec process && startsOnce(process)) {
+            PodTemplates.annotate(pod.getMetadata(), StartClaim.START_ONCE, "true");
+        }
         if (main instanceof CronJob cron) {
             takeOverScheduling(cron);
         }
         if (!(main instanceof Pod)) {
             PodTemplates.annotate(main.getMetadata(), Marks.TEMPLATE, template);
         }
+    }
+
+    /** Only a reboot erases the trace of a start, and after that a process with {@code startAtBoot} is due again anyway. */
+    private static boolean startsOnce(ProcessSpec process) {
+        return process.restartPolicy() == RestartPolicy.Never && process.maxRestarts() == 0
+                && !process.startAtBoot().orElse(false);
     }
 
     /** The kubelet restarts a native sidecar when it fails, and stops it when the main container has ended. */

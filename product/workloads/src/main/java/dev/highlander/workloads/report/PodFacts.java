@@ -63,9 +63,13 @@ public record PodFacts(Pod pod) {
         return exitedWithZero() && hasResult(RunResult.Succeeded);
     }
 
-    /** Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. */
+    /**
+     * Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. A
+     * program whose start its node has lost may have done its work, so it counts as failed instead.
+     */
     public boolean interrupted() {
-        return ending() || Interruptions.isDisrupted(pod) || hasResult(RunResult.Interrupted);
+        return ending() || (!StartClaim.isRefused(pod)
+                && (Interruptions.isDisrupted(pod) || hasResult(RunResult.Interrupted)));
     }
 
     /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */

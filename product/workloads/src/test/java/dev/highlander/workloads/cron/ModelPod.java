@@ -2,6 +2,7 @@ package dev.highlander.workloads.cron;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
@@ -76,7 +77,10 @@ final class ModelPod {
         pod.setStatus(new PodStatusBuilder().withPhase(phase)
                 .withContainerStatuses(new ContainerStatusBuilder().withName("main").withState(state).build())
                 .addNewCondition().withType("ContainersReady").withStatus(phase.equals("Running") ? "True" : "False")
-                .withReason(phase.equals("Failed") ? "PodFailed" : null).endCondition().build());
+                .endCondition().build());
+        if (deleted && state.getWaiting() != null) {
+            PodNotice.NEVER_STARTED.set(pod.getStatus(), "confirmed");
+        }
         if (hasEnded()) {
             count();
         }

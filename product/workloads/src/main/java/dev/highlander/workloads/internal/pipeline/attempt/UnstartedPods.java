@@ -1,16 +1,13 @@
 package dev.highlander.workloads.internal.pipeline.attempt;
 
-import static java.util.Objects.requireNonNullElse;
-
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.workloads.render.MarkedObject;
-import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +18,9 @@ import java.util.TreeSet;
  * The pods that the leader has deleted after a change of the spec, and whose program provably never started. Such a pod
  * is no attempt of its run, although Kubernetes counts it as failed. Pure.
  *
- * <p>A pod's status may be stale. So the proof is either that the pod was deleted before it had a node, or the last
- * status that its node writes after the deletion.
+ * <p>A pod's status may be stale. So the proof is either that the pod was deleted before it had a node, or its node's
+ * {@link PodNotice#NEVER_STARTED}. A kubelet gives no such proof: its {@code ContainerStatusUnknown} only says that it
+ * cannot find the container.
  */
 public final class UnstartedPods {
     /** Annotation of a pod, written just before the leader deletes it for its outdated spec. */
@@ -42,8 +40,8 @@ public final class UnstartedPods {
         if (!isDeletedAsOutdated(pod) || StartClaim.isWithdrawn(pod)) {
             return false;
         }
-        PodFields fields = new PodFields(pod);
-        return pod.getSpec().getNodeName() == null || (isEndedByItsNode(fields) && !showsProgram(fields));
+        return pod.getSpec().getNodeName() == null
+                || (!PodNotice.NEVER_STARTED.messageOf(pod).isEmpty() && !hasFailedInitContainer(new PodFields(pod)));
     }
 
     public static Set<String> of(Job job) {
@@ -62,49 +60,14 @@ public final class UnstartedPods {
         return new Job(job.getApiVersion(), job.getKind(), metadata, job.getSpec(), job.getStatus());
     }
 
-    /**
-     * The pod garbage collector also fails pods, those of a lost node, but it changes neither their containers nor their
-     * readiness. A node gives a reason if it has refused a pod, as one that may have started before a reboot.
-     */
-    private static boolean isEndedByItsNode(PodFields pod) {
-        PodStatus status = pod.status();
-        if (!pod.phase().equals("Failed") || !requireNonNullElse(status.getReason(), "").isEmpty()) {
-            return false;
-        }
-        for (PodCondition condition : status.getConditions()) {
-            if ("ContainersReady".equals(condition.getType()) && "PodFailed".equals(condition.getReason())) {
-                return true;
-            }
-        }
-        return status.getInitContainerStatuses().stream().anyMatch(UnstartedPods::isPlaceholder)
-                || status.getContainerStatuses().stream().anyMatch(UnstartedPods::isPlaceholder);
-    }
-
-    /** An init container that has succeeded is not the program. Neither is a sidecar. */
-    private static boolean showsProgram(PodFields pod) {
+    /** An init container that has failed or was stopped is an attempt. One that has succeeded is not, nor is a sidecar. */
+    private static boolean hasFailedInitContainer(PodFields pod) {
         for (ContainerStatus init : pod.initStatuses()) {
-            boolean succeeded = Attempts.exit(init.getState()).filter(end -> Attempts.code(end) == 0).isPresent();
-            if (!succeeded && hasStarted(init)) {
+            Optional<ContainerStateTerminated> exit = Attempts.exit(init.getState());
+            if (exit.isPresent() ? Attempts.code(exit.get()) != 0 : Attempts.hasRunBefore(init)) {
                 return true;
             }
         }
-        Optional<ContainerStatus> main = pod.mainStatus();
-        return main.isPresent() && hasStarted(main.get());
-    }
-
-    private static boolean hasStarted(ContainerStatus container) {
-        ContainerState state = container.getState();
-        boolean waited = state == null || state.getWaiting() != null || isPlaceholder(container);
-        return !waited || hasId(container) || Attempts.hasRunBefore(container);
-    }
-
-    /** In a pod's last status, a kubelet gives this exit to a container that it has never created. */
-    private static boolean isPlaceholder(ContainerStatus container) {
-        return !hasId(container) && Attempts.exit(container.getState())
-                .filter(end -> "ContainerStatusUnknown".equals(end.getReason())).isPresent();
-    }
-
-    private static boolean hasId(ContainerStatus container) {
-        return !requireNonNullElse(container.getContainerID(), "").isEmpty();
+        return false;
     }
 }

@@ -15,36 +15,35 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UnstartedPodsTest {
     private static final String WAITING = "state: {waiting: {reason: ImagePullBackOff}}";
     private static final String UNKNOWN = "state: {terminated: {reason: ContainerStatusUnknown, exitCode: 137}}";
-    private static final String BY_NODE = "conditions: [{type: ContainersReady, status: 'False', reason: PodFailed}]";
+    private static final String BY_NODE = "conditions: [{type: highlander.plexobject.io/NeverStarted, message: m}]";
+    private static final String NOT_READY = "conditions: [{type: ContainersReady, status: 'False', reason: PodFailed}]";
 
     static Stream<Arguments> lastStatuses() {
         return Stream.of(
                 Arguments.of("the embedded node confirms", true, "phase: Failed, " + BY_NODE, WAITING),
-                Arguments.of("a kubelet confirms", true, "phase: Failed", UNKNOWN),
-                Arguments.of("a kubelet confirms a pod that has not initialized", true,
-                        "phase: Failed, initContainerStatuses: [{name: init, " + UNKNOWN + "}]", WAITING),
                 Arguments.of("an init container has succeeded", true,
-                        "phase: Failed, initContainerStatuses: [{name: init, containerID: a, state: {terminated: {exitCode: 0}}}]",
-                        UNKNOWN),
+                        withInit("state: {terminated: {exitCode: 0}}"), WAITING),
+                Arguments.of("an init container was waiting", true, withInit(WAITING), WAITING),
+                Arguments.of("an init container was stopped", false, withInit("state: {terminated: {exitCode: 143}}"),
+                        WAITING),
+                Arguments.of("an init container was waiting for its retry", false,
+                        withInit(WAITING + ", lastState: {terminated: {exitCode: 1}}"), WAITING),
+                Arguments.of("a kubelet cannot find the container", false, "phase: Failed, " + NOT_READY, UNKNOWN),
+                Arguments.of("a kubelet cannot find the init container", false,
+                        "phase: Failed, initContainerStatuses: [{name: init, " + UNKNOWN + "}]", WAITING),
+                Arguments.of("a node that does not claim has no trace of it", false, "phase: Failed, " + NOT_READY,
+                        WAITING),
                 Arguments.of("the node is silent", false, "phase: Pending", WAITING),
                 Arguments.of("the garbage collector has failed it", false, "phase: Failed", WAITING),
-                Arguments.of("the garbage collector has failed a pod that was not ready", false,
-                        "phase: Failed, conditions: [{type: ContainersReady, status: 'False', reason: ContainersNotReady},"
-                                + " {type: Ready, status: 'False', reason: PodFailed}]",
-                        WAITING),
                 Arguments.of("its last status is yet to come", false, "phase: Pending", UNKNOWN),
-                Arguments.of("the node cannot tell", false, "phase: Failed, reason: MayHaveStarted, " + BY_NODE,
+                Arguments.of("the node cannot tell", false, "phase: Failed, reason: MayHaveStarted, " + NOT_READY,
                         WAITING),
-                Arguments.of("a kubelet has lost the container", false, "phase: Failed, " + BY_NODE,
-                        "containerID: a, " + UNKNOWN),
-                Arguments.of("it has run before", false, "phase: Failed, " + BY_NODE,
-                        WAITING + ", lastState: {terminated: {exitCode: 1}}"),
-                Arguments.of("it has started after all", false, "phase: Failed, " + BY_NODE,
-                        "state: {terminated: {exitCode: 143}}"),
-                Arguments.of("an init container was stopped", false,
-                        "phase: Failed, initContainerStatuses: [{name: init, state: {terminated: {exitCode: 143}}}], "
-                                + BY_NODE,
-                        WAITING));
+                Arguments.of("it has started after all", false, "phase: Failed, " + NOT_READY,
+                        "state: {terminated: {exitCode: 143}}"));
+    }
+
+    private static String withInit(String init) {
+        return "phase: Failed, initContainerStatuses: [{name: init, " + init + "}], " + BY_NODE;
     }
 
     @ParameterizedTest(name = "{0}")
