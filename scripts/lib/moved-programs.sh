@@ -140,15 +140,3 @@ move_programs() {
   lose_copies
   (cd "$effects" && tail -n +1 consumer-?.log)
 }
-
-# For --upgrade from 0.9.0, while only server one is upgraded.
-refuse_new_fields() {
-  local file=/etc/k8-highlander/up.yaml force
-  shell one "cp $file before.yaml; echo '    - {name: migrate, schedule: \"@manual\", server: one, command: [date]}' >>$file"
-  for force in '' '--force up.yaml'; do
-    prints one "highlander reload $force || echo exit code \$?" '@manual. needs version 0.10.0.*three, two.*exit code 1$'
-  done
-  await "a server of the previous release leads" take_the_lead two
-  await_next_run
-  shell one "cp before.yaml $file; highlander reload"
-}

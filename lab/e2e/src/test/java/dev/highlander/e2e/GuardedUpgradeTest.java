@@ -47,7 +47,7 @@ class GuardedUpgradeTest {
     @Test
     @Tag(EndToEnd.CORE)
     void fromTheLatestRelease() {
-        assertNoPodRestartsAndTheOldAgentsWork("released-be214908", 0, "--policy-installed", "--keep-replicas");
+        assertNoPodRestartsAndTheOldAgentsWork("released-07576f75", 0, "--policy-installed", "--keep-replicas");
     }
 
     /** The chart of 0.3.0 installed no policy for the guard, and its manifests with standbys need a barrier. */

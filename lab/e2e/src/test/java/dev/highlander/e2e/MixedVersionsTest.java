@@ -37,7 +37,7 @@ class MixedVersionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"released-e93d3935", "released-5f4ff3f0", "released-f16b66e4", "released-945ba73a",
-        "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908"})
+        "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908", "released-07576f75"})
     void nothingRunsTwiceThroughAnUpgradeAndItsRollback(String released) {
         cluster.reset();
         cluster.kubectl("cordon node-3");

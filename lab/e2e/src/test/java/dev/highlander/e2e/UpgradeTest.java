@@ -37,7 +37,8 @@ class UpgradeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935", "released-5f4ff3f0", "released-f16b66e4",
-        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908"})
+        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908",
+        "released-07576f75"})
     void helmUpgradeFromAReleaseRestartsNoPod(String released) {
         cluster.addVolumes(2);
         Release release = Release.install(cluster, RELEASED.resolve(released).resolve(Release.CHART).toString(), "old",
@@ -55,7 +56,8 @@ class UpgradeTest {
     /** Without the guide's first step: the new controllers install the CRDs themselves. */
     @ParameterizedTest
     @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935", "released-5f4ff3f0", "released-f16b66e4",
-        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908"})
+        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908",
+        "released-07576f75"})
     void kustomizeUpgradeFromAReleaseRestartsNoPod(String released) {
         cluster.addVolumes(2);
         String config = "storageType: lease\nworkloads:\n" + Workloads.fileEntries("file").indent(2);

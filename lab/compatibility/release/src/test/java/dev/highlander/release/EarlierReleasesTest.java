@@ -10,9 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class EarlierReleasesTest {
     @Nested
-    class JavaApi extends JavaApiTest {}
-
-    @Nested
     class Data extends StoredDataTest {}
 
     @Nested

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,11 +16,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class JavaApiTest {
-    @ParameterizedTest
-    @Releases
-    void theReleasedApiIsBinaryAndSourceCompatible(Release release) throws Exception {
-        assertThat(String.join("\n", ApiComparison.breaks(release.build().classes(), Build.current().classes())))
-                .as("incompatible changes; keep the old element and deprecate it").isEmpty();
+    @Test
+    void theReleasedApiIsBinaryAndSourceCompatibleOrRecordedAsABreak() throws Exception {
+        Set<String> breaks = ApiComparison.breaks(Release.LATEST.build().classes(), Build.current().classes());
+        assertThat(String.join("\n", DeliberateBreaks.ofWorkingTree().problems("java", breaks)))
+                .as("incompatible changes; undo them, or record them in %s", DeliberateBreaks.FILE).isEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A released public type has to stay forever. So each new one must be listed as intended. */
+/** Users may take any public type outside the internal packages for API. So each new one must be listed as intended. */
 @Tag("integration")
 class PublicTypesTest {
     private static final String INTENDED = "lab/compatibility/release/src/test/snapshots/new-public-types.txt";

@@ -16,9 +16,10 @@ enum Release {
     V0_6_0("91dee41a4338fb9205fbe14f91f8f6abf64954d7"),
     V0_7_0("c2036315e221918eb4a1354dc590ef4ed7beda0e"),
     V0_8_0("1e9c3f113ecc24b3af0cb2ad763dba52246aded0"),
-    V0_9_0("be21490888ece087cdc22b032c469cd8e4b23df3");
+    V0_9_0("be21490888ece087cdc22b032c469cd8e4b23df3"),
+    V0_10_0("07576f75388664f632bd1dee37d17cea45b7d7b2");
 
-    static final Release LATEST = V0_9_0;
+    static final Release LATEST = V0_10_0;
 
     private final String commit;
 

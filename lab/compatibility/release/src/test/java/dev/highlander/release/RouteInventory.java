@@ -39,6 +39,8 @@ final class RouteInventory {
             "POST /api/workloads/sample/cancel", "POST /api/workloads/sample/stop", "GET /api/logs/sample?run=sample",
             "GET /api/runs/sample", "GET /api/rollout/sample", "GET /servers", "GET /api/servers",
             "GET /api/servers/stop-blockers", "POST /api/servers/sample/drain",
+            "POST /api/workloads/sample/signal?name=HUP",
+            "POST /api/servers/sample/remove?confirmOff=true&forceFailover=true",
             "POST /api/servers/sample/resume", "POST /api/servers/sample/remove?confirmOff=true",
             "POST /api/workloads/sample/backfill?from=2026-01-01T00:00:00Z&to=2026-01-02T00:00:00Z&force=true");
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,12 +30,14 @@ class SurfaceTest {
 
     @ParameterizedTest
     @EnumSource
-    void everythingThatWasReleasedIsStillOffered(Surface surface) throws IOException {
+    void everythingThatWasReleasedIsStillOfferedOrRecordedAsABreak(Surface surface) throws IOException {
         Path snapshot = SNAPSHOTS.resolve(surface.fileName());
         assertThat(snapshot).isNotEmptyFile();
-        assertThat(String.join("\n",
-                Inventory.read(snapshot).breaksIn(Inventory.read(current.resolve(surface.fileName())))))
-                .as("incompatible with %s; see docs/stability.md", snapshot).isEmpty();
+        List<String> breaks = Inventory.read(snapshot).breaksIn(Inventory.read(current.resolve(surface.fileName())));
+        String check = surface.name().toLowerCase(Locale.ROOT);
+        assertThat(String.join("\n", DeliberateBreaks.ofWorkingTree().problems(check, breaks)))
+                .as("incompatible with %s; undo the change, or record it in %s", snapshot, DeliberateBreaks.FILE)
+                .isEmpty();
     }
 
     private static void take(Build build, Path directory) throws IOException, InterruptedException {

@@ -76,7 +76,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @Tag("long")
-    @EnumSource(from = "V0_2_0", to = "V0_8_0")
+    @EnumSource(from = "V0_2_0", to = "V0_9_0")
     void aNewControllerRestartsNoPodOfAnEarlierRelease(Release release) throws Exception {
         assertANewControllerRestartsNoPodOf(release);
     }

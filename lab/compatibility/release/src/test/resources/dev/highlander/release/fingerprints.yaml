@@ -70,6 +70,14 @@ workloads:
     - {<<: *host, name: guarded-host, guard: {}}
     - {<<: *host, name: failover-host, failover: true, server: one}
     - {<<: *host, name: pinned-host, server: one, startAtBoot: true}
+    - {<<: *host, name: once-host, maxRestarts: 0}
+    - <<: *host
+      name: probed-host
+      livenessProbe: {exec: {command: [check]}}
+      readinessProbe: {tcpSocket: {port: 80}}
+      startupProbe: {httpGet: {port: 80}}
+      lifecycle: {stopSignal: SIGQUIT, postStart: {exec: {command: [warm]}}}
+    - {<<: *host, name: copied-host, copies: 2}
   cronJobs:
     - {<<: *least, schedule: "* * * * *"}
     - {<<: *command, schedule: "@daily", suspend: true}
@@ -88,6 +96,7 @@ workloads:
     - {<<: *host, name: concurrent-host, schedule: "@daily", concurrencyPolicy: Allow}
     - {<<: *host, name: failover-host, schedule: "@daily", failover: true, notifyOnOutput: true}
     - {<<: *host, name: concurrent-failover-host, schedule: "@daily", failover: true, concurrencyPolicy: Allow}
+    - {<<: *host, name: manual-host, schedule: "@manual"}
   services:
     - {<<: *least, name: least-service, replicas: 1}
     - {<<: *command, name: command-service, replicas: 1, suspend: true}
