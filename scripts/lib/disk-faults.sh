@@ -19,18 +19,38 @@ fill_folder() { # FOLDER
   done
 }
 
-fill_disk() { fill_folder "$(disk_of "$1")"; }  # SERVER
-free_disk() { rm "$(disk_of "$1")/ballast"; } # SERVER
+# Random faults overlap, so each change of a disk holds a lock.
+with_disk_locked() ( # SERVER COMMAND...
+  exec 9>"$work/$1.disk.lock"
+  flock 9
+  "${@:2}"
+)
+
+fill_disk() { with_disk_locked "$1" fill_folder "$(disk_of "$1")"; } # SERVER
+# A power cut may have lost the ballast.
+free_disk() { with_disk_locked "$1" rm -f "$(disk_of "$1")/ballast"; } # SERVER
 
 # As after an I/O error.
 break_disk() { echo test >"/sys/fs/ext4/$(basename "$(findmnt -no SOURCE "$(disk_of "$1")")")/trigger_fs_error"; } # SERVER
 
+# The other machines' mount namespaces keep the old file system open, so the server gets a copy.
+unmount_disk() { # SERVER
+  umount "$(disk_of "$1")"
+  cp --sparse=always "$work/$1.disk" "$work/$1.copy"
+  mv "$work/$1.copy" "$work/$1.disk"
+}
+
+# Like a real power cut, this loses all that ext4 has not written out. The ioctl is EXT4_IOC_SHUTDOWN, with EXT4_GOING_FLAGS_NOLOGFLUSH.
+power_off_with_disk() { # SERVER
+  power_off "$1"
+  perl -e 'open my $disk, "<", $ARGV[0] or die "$!\n"; my $flags = pack "I", 2; ioctl $disk, 0x8004587d, $flags or die "$!\n"' "$(disk_of "$1")"
+  unmount_disk "$1"
+  mount_disk "$1"
+}
+
 repair_disk() { # SERVER
   power_off "$1"
-  umount "$(disk_of "$1")"
-  # The other machines' mount namespaces keep the broken file system open.
-  cp "$work/$1.disk" "$work/copy.disk"
-  mv "$work/copy.disk" "$work/$1.disk"
+  unmount_disk "$1"
   e2fsck -fy "$work/$1.disk" >/dev/null 2>&1 || [ $? = 1 ] || fail "cannot repair the disk"
   mount_disk "$1"
   boot_server "$1"

@@ -51,10 +51,17 @@ note_programs() {
 
 is_on() { [ -s "$work/$1/init" ]; } # SERVER
 
+starts_on() { grep -c "^record [^ ]* $1 .* started " "$effects/records" || true; } # SERVER
+
+# The files of a start are the likeliest to be lost, so the cut waits for the server's next start, for as long as it will last.
 fault_power() {
+  local before deadline=$((SECONDS + $1))
+  before=$(starts_on "$2")
+  while [ $SECONDS -lt $deadline ] && [ "$(starts_on "$2")" = "$before" ]; do sleep 0.1; done
+  began=$EPOCHREALTIME
   link "$2" down
   : >"$work/$2/init" # so that no command enters a process that has reused the id
-  power_off "$2"
+  with_disk_locked "$2" power_off_with_disk "$2"
   sleep "$1"
   link "$2" up
   boot_server "$2" >/dev/null

@@ -118,6 +118,16 @@ final class FakeKubelet {
         end(pod, 0, "Succeeded", "");
     }
 
+    /** As a node of {@code up} reports a claimed start of which a power cut has left no trace. */
+    void loseStart(Pod pod) {
+        running.remove(pod.getMetadata().getUid());
+        patchStatus(pod, """
+                {'phase':'Failed','reason':'MayHaveStarted','containerStatuses':[{'name':'main','image':'i','imageID':'',
+                  'restartCount':0,'ready':false,
+                  'state':{'terminated':{'exitCode':137,'reason':'ContainerStatusUnknown','finishedAt':'%s'}}}]}
+                """.formatted(clock.instant()));
+    }
+
     void bind(Pod pod) {
         client.raw(path(pod) + "/binding", "POST",
                 Map.of("apiVersion", "v1", "kind", "Binding", "metadata",

@@ -2,6 +2,7 @@ package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
@@ -78,6 +79,19 @@ class ProcessExitsTest {
     void anEvictionIsNeitherCompletionNorFailure() {
         cluster.kubelet.evict(start("maxRestarts: 0"));
         cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2 && cluster.status("p").healthy());
+    }
+
+    @Test
+    void aProcessThatMustNotRestartStaysEndedWhenItsStartIsLost() {
+        Pod pod = start("maxRestarts: 0");
+        assertThat(pod).matches(StartClaim::mustNotRepeat);
+
+        cluster.kubelet.loseStart(pod);
+
+        cluster.until("it gives up", () -> cluster.status("p").phase() == Phase.Failed);
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.idle();
+        assertThat(cluster.kubelet.started("p")).hasSize(1);
     }
 
     @Test

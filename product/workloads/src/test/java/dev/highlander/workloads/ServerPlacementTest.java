@@ -256,6 +256,7 @@ class ServerPlacementTest {
         lead(WorkloadKind.PROCESS, "server: two, startAtBoot: true, maxRestarts: 0");
         Pod first = bind(nextPod(), "two");
         assertThat(first.getSpec().getNodeSelector()).containsEntry("kubernetes.io/hostname", "two");
+        assertThat(StartClaim.mustNotRepeat(first)).as("a start that a power cut erases is due again").isFalse();
         exit(first, exitCode);
         await().until(() -> cluster.all(WorkloadRecord.class).stream()
                 .anyMatch(record -> record.getMetadata().getAnnotations().toString().contains("two first")));
