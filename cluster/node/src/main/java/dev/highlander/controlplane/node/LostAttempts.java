@@ -6,6 +6,7 @@ import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.reconcile.internal.StartClaim;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,12 +30,12 @@ final class LostAttempts {
 
     /** Notes each of the claimed attempts that the runtime does not know. */
     void find(Pod pod, Map<String, Integer> claimed, Map<String, ContainerHistory> known, Instant now) {
-        Instant created = Instant.parse(pod.getMetadata().getCreationTimestamp());
         claimed.forEach((container, number) -> {
             if (!hasTrace(known.get(container), number)) {
                 Attempt attempt = new Attempt(new PodUid(pod.getMetadata().getUid()), container, number);
+                Instant started = reportedStart(pod, attempt).orElse(now);
                 byContainer.putIfAbsent(container,
-                        new ContainerState.Exited(attempt, 0, "", created, now, KILLED, UNKNOWN, REFUSAL.message()));
+                        new ContainerState.Exited(attempt, 0, "", started, now, KILLED, UNKNOWN, REFUSAL.message()));
             }
         });
     }
@@ -69,6 +70,17 @@ final class LostAttempts {
         Set<Attempt> all = new HashSet<>(beforeReboot);
         byContainer.values().forEach(lost -> all.add(lost.attempt()));
         return all;
+    }
+
+    /** A workload's timeline knows an attempt by its start, and would take another time for a second copy. */
+    private static Optional<Instant> reportedStart(Pod pod, Attempt attempt) {
+        for (ContainerStatus status : pod.getStatus().getContainerStatuses()) {
+            if (status.getName().equals(attempt.container()) && status.getRestartCount() == attempt.number()
+                    && status.getState().getRunning() != null) {
+                return Optional.of(Instant.parse(status.getState().getRunning().getStartedAt()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** A directory can outlast a power cut without the contents of its files. The attempt then has no id. */

@@ -28,8 +28,8 @@ class LostAttemptsTest {
             2, '',    ContainerStatusUnknown, false
             """)
     void anAttemptIsLostIfItsFilesAreMissingOrEmpty(int number, String id, String reason, boolean isLost) {
-        Pod pod = NodeFixture.pod("run", "true").editMetadata().withUid("uid").withCreationTimestamp(NOW.toString())
-                .endMetadata().editSpec().withRestartPolicy("Never").endSpec().build();
+        Pod pod = NodeFixture.pod("run", "true").editMetadata().withUid("uid").endMetadata().editSpec()
+                .withRestartPolicy("Never").endSpec().withNewStatus().endStatus().build();
         ContainerState onDisk = new ContainerState.Exited(attempt(number), 0, id, NOW, NOW, 1, reason, "");
         Map<String, ContainerHistory> known = Map.of("main", new ContainerHistory(onDisk, Optional.empty()));
         LostAttempts lost = new LostAttempts();

@@ -146,6 +146,18 @@ class StartAndGiveBackTest {
     }
 
     @Test
+    void anErasedAttemptKeepsTheStartThatWasReported() throws Exception {
+        reconcile(create(plainRun("Never")));
+        String started = NodeFixture.main(stored()).getState().getRunning().getStartedAt();
+        time.pass(Duration.ofMinutes(1));
+
+        cutPower();
+        reconcile(stored());
+
+        assertThat(NodeFixture.main(stored()).getState().getTerminated().getStartedAt()).isEqualTo(started);
+    }
+
+    @Test
     void aProcessThatMayRestartIsNotClaimed() throws Exception {
         reconcile(create(process()));
         assertThat(StartClaim.isMade(stored())).isFalse();
