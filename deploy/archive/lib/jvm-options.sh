@@ -1,6 +1,10 @@
 # shellcheck shell=sh disable=SC2034 # the launchers read the variables
 # The JVM options for ./highlander and for the archive's bin/highlander. Source it with the command's arguments.
-# It sets $options, and $cache_name to the file name of the start-up cache.
+# It sets the locale, $options, and $cache_name to the file name of the start-up cache.
+
+# Java takes the encoding of paths, arguments and output from its locale. Programs get the caller's; see CallerLocale.
+export HIGHLANDER_CALLER_LC_ALL="${HIGHLANDER_CALLER_LC_ALL-${LC_ALL:-}}"
+export LC_ALL=C.UTF-8
 
 # The maximum heap is an eighth of the machine's or container's memory: at least 320 MiB, and at most 3 GiB, above which
 # compressed references are slower. HeapLimit keeps the heap smaller while that is enough.

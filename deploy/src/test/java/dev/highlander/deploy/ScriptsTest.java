@@ -54,6 +54,15 @@ class ScriptsTest {
     }
 
     @Test
+    void javaGetsUtf8AndTheCallersLocaleIsKept() throws Exception {
+        String show = "unset HIGHLANDER_CALLER_LC_ALL; %s; . deploy/archive/lib/jvm-options.sh;"
+                + " printenv LC_ALL HIGHLANDER_CALLER_LC_ALL";
+
+        assertThat(run(show.formatted("unset LC_ALL"), 0)).isEqualTo("C.UTF-8\n\n");
+        assertThat(run(show.formatted("export LC_ALL=POSIX"), 0)).isEqualTo("C.UTF-8\nPOSIX\n");
+    }
+
+    @Test
     void theHeapOfUpFollowsItsLimitsUpToHalfTheMemory() throws Exception {
         String twoGib = ". deploy/archive/lib/jvm-options.sh; kib=2097152 mib=320; fit_programs up %s; echo $mib";
 

@@ -17,11 +17,12 @@ final class ImageContents {
     private static final FilePermissions PROGRAM = FilePermissions.fromOctalString("755");
     private static final FilePermissions FILE = FilePermissions.fromOctalString("644");
     private static final Path SHELL = Path.of("/bin/bash");
+    private static final Path LOCALE = Path.of("/usr/lib/locale/C.utf8");
     private static final String OWN = "highlander-";
 
     private ImageContents() {}
 
-    /** The base layer: the C library, and a shell for the {@code highlander} script, probes and debugging. */
+    /** The base layer: the C library with its UTF-8 locale, and a shell for the {@code highlander} script, probes and debugging. */
     static FileEntriesLayer system(Platform platform, Path java) throws IOException, InterruptedException {
         Path shell = platform.file(SHELL).toRealPath();
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("system");
@@ -31,6 +32,10 @@ final class ImageContents {
         programs.add(shell);
         for (Map.Entry<Path, Path> library : NativeLibraries.of(platform, programs, java).entrySet()) {
             add(layer, library.getValue(), library.getKey().toString(), PROGRAM);
+        }
+        Path locale = platform.file(LOCALE);
+        for (Path file : Folders.files(locale)) {
+            add(layer, file, LOCALE + "/" + locale.relativize(file), FILE);
         }
         add(layer, shell, SHELL.toString(), PROGRAM);
         return layer.build();

@@ -2,6 +2,7 @@ package dev.highlander.app.up;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.highlander.controlplane.node.internal.CallerLocale;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class InheritedVariables {
 
     /** {@code usesPostgres} tells whether Highlander's store takes its login from libpq's variables. */
     InheritedVariables(Map<String, String> environment, boolean usesPostgres) {
-        variables.putAll(environment);
+        variables.putAll(CallerLocale.restore(environment));
         variables.keySet().removeIf(WITHHELD.asMatchPredicate());
         if (usesPostgres) {
             variables.keySet().removeIf(LIBPQ.asMatchPredicate());

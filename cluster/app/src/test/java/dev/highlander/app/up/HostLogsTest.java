@@ -165,7 +165,7 @@ class HostLogsTest {
 
     @Test
     void aParameterThatTheLocaleHasGarbledIsRefused() {
-        assertThat(world.cli("run", "count", "--set", "LAST=Z\uFFFDrich").err()).contains("LC_ALL=C.UTF-8");
+        assertThat(world.cli("run", "count", "--set", "LAST=Z\uFFFDrich").err()).contains("write it in UTF-8");
     }
 
     private String server() {

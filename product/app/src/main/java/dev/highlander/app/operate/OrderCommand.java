@@ -272,9 +272,8 @@ public abstract class OrderCommand extends ConsoleCommand {
                 }
                 // Java replaces the bytes of an argument that the locale cannot decode.
                 if (assignment.contains("\uFFFD")) {
-                    throw new UserError("--set " + parts[0]
-                            + " has characters that are invalid in this locale's encoding, "
-                            + System.getProperty("native.encoding") + "; write it in UTF-8, and set LC_ALL=C.UTF-8");
+                    throw new UserError("--set " + parts[0] + " has bytes that are invalid in "
+                            + System.getProperty("native.encoding") + "; write it in UTF-8");
                 }
                 if (query.put("set." + parts[0], parts[1]) != null) {
                     throw new UserError("--set has " + parts[0] + " twice; give each parameter once");

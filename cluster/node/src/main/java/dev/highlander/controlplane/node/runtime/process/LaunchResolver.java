@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.internal.CallerLocale;
 import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Program;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +116,7 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
 
     /** The machine's locale, or the node's own if the machine has none. */
     private static Map<String, String> locale() {
-        Map<String, String> variables = new TreeMap<>(System.getenv());
+        Map<String, String> variables = CallerLocale.restore(System.getenv());
         for (Path file : LOCALE_FILES) {
             try {
                 if (Files.exists(file)) {
