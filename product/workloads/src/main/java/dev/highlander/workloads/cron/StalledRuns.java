@@ -11,6 +11,7 @@ import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,9 @@ final class StalledRuns {
     /** How long after a pod's grace period a working node has confirmed its end. */
     private static final Duration STOP_CONFIRMATION = Duration.ofMinutes(1);
 
+    /** How long after its binding a working node has reported a pod's containers. */
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(30);
+
     private StalledRuns() {}
 
     /** Also covers a pod whose Job has timed out or was deleted, because it still blocks the next run. */
@@ -35,6 +39,10 @@ final class StalledRuns {
                 return Reason.NodeLost.fault(
                         describe(state, pod) + " is on " + DisplayNames.machine(pod) + " " + pod.getSpec().getNodeName()
                                 + ", which does not respond, so it may still be running; " + remedy(pod));
+            }
+            if (isUnreported(pod, state.now())) {
+                return Reason.NodeLost.fault(describe(state, pod) + " waits for " + DisplayNames.machine(pod) + " "
+                        + pod.getSpec().getNodeName() + ", which does not respond; " + remedy(pod));
             }
         }
         return null;
@@ -83,6 +91,21 @@ final class StalledRuns {
         }
         Instant endOfGrace = Timestamps.parse(pod.getMetadata().getDeletionTimestamp()).orElse(now);
         return now.isAfter(endOfGrace.plus(STOP_CONFIRMATION)) || Interruptions.isOnSilentNode(pod);
+    }
+
+    /** A pod can be bound to a node that is dead, but not yet missed. It is never ready, so nothing marks it later. */
+    private static boolean isUnreported(Pod pod, Instant now) {
+        if (pod.getSpec().getNodeName() == null || pod.getStatus() == null
+                || !new PodFacts(pod).phase().equals("Pending") || !pod.getStatus().getContainerStatuses().isEmpty()) {
+            return false;
+        }
+        String boundAt = pod.getMetadata().getCreationTimestamp();
+        for (PodCondition condition : pod.getStatus().getConditions()) {
+            if ("PodScheduled".equals(condition.getType())) {
+                boundAt = condition.getLastTransitionTime();
+            }
+        }
+        return now.isAfter(Timestamps.parse(boundAt).orElse(now).plus(FIRST_REPORT));
     }
 
     private static String describe(CronState state, Pod pod) {

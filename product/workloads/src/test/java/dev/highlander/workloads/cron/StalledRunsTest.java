@@ -3,8 +3,10 @@ package dev.highlander.workloads.cron;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +64,25 @@ class StalledRunsTest {
         assertThat(overdue(model, null)).isEmpty();
         assertThat(fault(model).orElseThrow().message())
                 .startsWith("run " + model.jobs.getFirst().getMetadata().getName() + " is on node node-3");
+    }
+
+    @Test
+    void aRunWhoseServerReportsNothingIsUnhealthy() {
+        CronModel model = new CronModel("schedule: '1 12 * * *', user: backup");
+        model.passMinutes(1);
+        Pod pod = model.start(model.jobs.getFirst());
+        pod.setSpec(model.state().podTemplate().edit().withNodeName("two").build());
+        pod.getMetadata().setCreationTimestamp(model.now.minusSeconds(600).toString());
+        pod.setStatus(new PodStatusBuilder().withPhase("Pending").addNewCondition().withType("PodScheduled")
+                .withStatus("True").withLastTransitionTime(model.now.toString()).endCondition().build());
+
+        model.now = model.now.plusSeconds(30);
+        assertThat(fault(model)).isEmpty();
+        model.now = model.now.plusSeconds(1);
+        assertThat(fault(model).orElseThrow().message()).contains("waits for server two, which does not respond");
+
+        pod.getStatus().setContainerStatuses(List.of(new ContainerStatus()));
+        assertThat(fault(model)).isEmpty();
     }
 
     @Test
