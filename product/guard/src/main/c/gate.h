@@ -92,6 +92,7 @@ enum flag {
     FLAG_UNKILLABLE = 1 << 3,  // the gate may not signal one of its processes
     FLAG_LINGERING = 1 << 4,   // it has exited, and the gate waits for its other processes
     FLAG_LEFTOVERS = 1 << 5,   // those had to be killed
+    FLAG_HOOK_FAILED = 1 << 6, // it is stopped because its postStart hook has failed
 };
 struct status {
     char id[ID_LENGTH + 1];
@@ -128,7 +129,7 @@ bool watchdog_is_alive(struct location grant);
 #define WAKE_FIFO "wake"
 #define NOTIFY_FIFO "notify"
 // Bytes with a meaning of their own on WAKE_FIFO.
-enum { WAKE_PRE_STOP = 'T', WAKE_CHECK_FAILED = 'F' };
+enum { WAKE_PRE_STOP = 'T', WAKE_CHECK_FAILED = 'F', WAKE_HOOK_FAILED = 'H' };
 int fifo_create(int directory, const char *name, mode_t mode, int access);
 bool fifo_send(int directory, const char *name, char byte);
 

@@ -325,7 +325,12 @@ static int post_start(const struct probe *probe) {
     int file = await_gate(probe, &status);
     status_lock(file, LOCK_POST_START, F_RDLCK);
     if (detach() && await_program(file, &status) && perform(probe, &status) != 0) {
-        fifo_send(probe->status.directory, WAKE_FIFO, WAKE_CHECK_FAILED);
+        fifo_send(probe->status.directory, WAKE_FIFO, WAKE_HOOK_FAILED);
+        // The lock keeps the startup probe from passing while the program is being stopped.
+        struct status later;
+        while (status_is_locked(file, LOCK_ALIVE) && (!status_read(file, &later) || strcmp(later.id, status.id) == 0)) {
+            sleep_for(5 * POLL);
+        }
     }
     return 0;
 }

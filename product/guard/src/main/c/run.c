@@ -297,8 +297,10 @@ static void handle_request(char request) {
         if (status.state == WAITING) {
             status.state = DONE;
         }
-    } else if (request == WAKE_CHECK_FAILED) {
+    } else if ((request == WAKE_CHECK_FAILED || request == WAKE_HOOK_FAILED) && status.state == RUNNING) {
+        // In a later state, it is the program's end that has failed the check.
         check_failed = true;
+        set_flag(FLAG_HOOK_FAILED, request == WAKE_HOOK_FAILED);
         stop_program();
     }
 }
@@ -442,14 +444,20 @@ static int finish(void) {
         static const char message[] = "another pod has held the lease since this pod's init containers ran, so it must be replaced; delete it";
         say("%s", message);
         write_file("/dev/termination-log", message);
+    } else if (status.flags & FLAG_HOOK_FAILED) {
+        say("the program was stopped because its postStart hook failed");
+        write_file("/dev/termination-log", "PostStartHook failed: the guard has stopped the program\n");
     } else if (check_failed) {
-        say("the program was stopped because its postStart hook or startup probe failed");
+        say("the program was stopped because its startup probe failed");
     } else if (is_init && ended_by_itself) {
         init_report(options.status.directory, namespace_error);
     }
     if (lease_lost != NULL) {
         say("the program was stopped because %s", lease_lost);
         return EXIT_LEASE_LOST;
+    }
+    if (check_failed && code == 0) {
+        return 128 + SIGTERM; // a program that handles its stop signal has not done its work
     }
     return child != 0 && !child_ended ? 128 + SIGKILL : code;
 }

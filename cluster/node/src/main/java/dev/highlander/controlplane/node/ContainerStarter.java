@@ -8,6 +8,7 @@ import dev.highlander.controlplane.node.network.PodNetwork;
 import dev.highlander.controlplane.node.plan.Action;
 import dev.highlander.controlplane.node.plan.EphemeralContainers;
 import dev.highlander.controlplane.node.plan.Obstacle;
+import dev.highlander.controlplane.node.plan.Refusal;
 import dev.highlander.controlplane.node.probe.Hooks;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
@@ -26,6 +27,7 @@ import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.reconcile.internal.StartFailure;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
@@ -43,9 +45,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts containers, and records the waiting reason when it cannot. */
 final class ContainerStarter {
+    private static final Logger log = LoggerFactory.getLogger(ContainerStarter.class);
     /** The polling interval during an image pull, in case no notification arrives. */
     private static final Duration PULL_POLL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(10);
@@ -53,6 +58,8 @@ final class ContainerStarter {
     private static final String NAMES = ".names";
     /** The timeout of a postStart hook. Kubernetes has none. */
     private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(10);
+    /** A hook dies with its program, whose exit the runtime reports within this time. */
+    private static final Duration EXIT_DELAY = Duration.ofSeconds(1);
 
     private final ContainerRuntime runtime;
     private final References references;
@@ -136,7 +143,20 @@ final class ContainerStarter {
             recordFailure(pod, start, work, MachineFaults.REASON, MachineFaults.describe(e));
         } catch (KubernetesClientException e) {
             recordFailure(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            failUnexpectedly(pod, start, work, e);
         }
+    }
+
+    /** The runtime may have no attempt to report, so the pod fails. One that restarts for ever shows the error and retries. */
+    private void failUnexpectedly(Pod pod, Action.Start start, PodState work, RuntimeException error) {
+        log.error("cannot start container {}", start.attempt(), error);
+        String message = StartFailure.describe(error);
+        if (!"Always".equals(pod.getSpec().getRestartPolicy())) {
+            work.eviction = Optional.of(new Refusal(StartFailure.UNEXPECTED, message));
+            changed.accept(start.attempt());
+        }
+        recordFailure(pod, start, work, "CreateContainerError", message);
     }
 
     /** Reports that the files which a pod needs before its first container cannot be written. */
@@ -267,16 +287,33 @@ final class ContainerStarter {
 
     private void runHook(Pod pod, Container container, LifecycleHandler hook, Attempt attempt, PodState work) {
         try {
-            Optional<String> failure = hooks.run(attempt, container, hook, HOOK_TIMEOUT);
+            Optional<String> failure = findHookFailure(container, hook, attempt);
             if (failure.isEmpty()) {
                 work.postStart.remove(attempt);
             } else {
-                reports.warn(pod, container, "FailedPostStartHook", "PostStartHook failed: " + failure.get());
-                work.postStart.replace(attempt, failure);
+                String message = StartFailure.HOOK + (failure.get().isBlank() ? "" : ": " + failure.get());
+                reports.warn(pod, container, "FailedPostStartHook", message);
+                work.postStart.replace(attempt, Optional.of(message));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         changed.accept(attempt);
+    }
+
+    /** A program that has ended by itself before its hook keeps its own outcome. */
+    private Optional<String> findHookFailure(Container container, LifecycleHandler hook, Attempt attempt)
+            throws InterruptedException {
+        try {
+            Optional<String> failure = hooks.run(attempt, container, hook, HOOK_TIMEOUT);
+            if (failure.isPresent() && runtime.awaitExit(attempt, EXIT_DELAY)) {
+                log.info("container {} has ended before its postStart hook could succeed", attempt);
+                return Optional.empty();
+            }
+            return failure;
+        } catch (IOException | RuntimeException e) {
+            log.error("cannot run the postStart hook of container {}", attempt, e);
+            return Optional.of(e.toString());
+        }
     }
 }

@@ -36,8 +36,8 @@ final class PodState {
     final Map<String, Limits> limits = new HashMap<>();
     /** The termination messages that were read, so that a log is read once. */
     final Map<Attempt, String> terminationMessages = new HashMap<>();
-    /** The probe failures for which containers are being killed. They go into the termination message, because an event can be late or dropped. */
-    final Map<Attempt, String> fatalProbes = new HashMap<>();
+    /** The failed probes and hooks for which containers are being stopped. They go into the termination message, because an event can be late or dropped. */
+    final Map<Attempt, String> stopCauses = new HashMap<>();
     /** Why host ports could not be opened at the last attempt. */
     List<String> hostPortFailures = List.of();
     /** Attempts for which a BackOff event was recorded. */

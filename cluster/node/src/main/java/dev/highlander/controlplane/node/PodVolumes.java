@@ -9,6 +9,7 @@ import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.ownership.internal.ExponentialBackoff;
 import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.reconcile.internal.StartFailure;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
@@ -17,9 +18,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Sets up a pod's volumes before its first container starts, and refreshes them when their sources change. */
 final class PodVolumes implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(PodVolumes.class);
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(1),
             Duration.ofSeconds(64));
     private static final Duration GUARD_REFRESH = Duration.ofSeconds(30);
@@ -93,6 +97,9 @@ final class PodVolumes implements AutoCloseable {
             return hindered(pod, work, MachineFaults.describe(e));
         } catch (VolumeUnavailable e) {
             return hindered(pod, work, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            log.error("cannot set up the volumes of pod {}", uid, e);
+            return hindered(pod, work, StartFailure.describe(e));
         }
     }
 

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,10 +95,13 @@ final class RunningContainers {
     void stop(Pod pod, Action.Stop stop, PodState work) {
         Container container = stop.container();
         ContainerProbes probes = work.probes.get(container.getName());
+        TerminationMessages messages = new TerminationMessages(runtime);
         if (probes != null) {
             probes.close();
-            probes.fatalFailure().ifPresent(failure -> work.fatalProbes.put(probes.attempt(), failure));
+            probes.fatalFailure().ifPresent(failure -> messages.noteStopCause(probes.attempt(), failure, work));
         }
+        work.postStart.getOrDefault(stop.attempt(), Optional.empty())
+                .ifPresent(failure -> messages.noteStopCause(stop.attempt(), failure, work));
         boolean begun = terminator.begin(stop.attempt(), runtime.virtual() ? null : container, stop.grace(),
                 (reason, message) -> reports.warn(pod, container, reason, message));
         if (begun) {

@@ -62,6 +62,19 @@ record TerminationMessages(ContainerRuntime runtime) {
                 false));
     }
 
+    /** Notes why the node stops a run, before the signal. The file keeps a later agent from reporting an exit with 0 as a success. */
+    void noteStopCause(Attempt attempt, String cause, PodState work) {
+        if (work.stopCauses.putIfAbsent(attempt, cause) != null) {
+            return;
+        }
+        try {
+            Files.createDirectories(runtime.volumes(attempt.pod()).resolve(DIRECTORY));
+            Files.writeString(stopCauseFile(attempt), attempt.number() + " " + cause);
+        } catch (IOException e) {
+            log.warn("cannot save why container {} is stopped: {}", attempt, e.toString());
+        }
+    }
+
     /** The containers, with the message of each run that has ended. */
     Map<String, ContainerHistory> add(Pod pod, Map<String, ContainerHistory> containers, PodState work) {
         if (runtime.virtual()) {
@@ -86,15 +99,30 @@ record TerminationMessages(ContainerRuntime runtime) {
             Map<Attempt, String> known, PodState work) {
         String written = known.containsKey(exited.attempt())
                 ? known.get(exited.attempt())
-                : Stream.concat(Stream.ofNullable(work.fatalProbes.remove(exited.attempt())),
-                        Stream.of(read(exited, container, limit))).filter(text -> !text.isEmpty())
-                        .collect(Collectors.joining("; "));
+                : Stream.of(stopCause(exited.attempt(), work), read(exited, container, limit))
+                        .filter(text -> !text.isEmpty()).collect(Collectors.joining("; "));
         work.terminationMessages.put(exited.attempt(), written);
         String message = exited.message().isEmpty() || written.isEmpty()
                 ? exited.message() + written
                 : exited.message() + ": " + written;
         return new ContainerState.Exited(exited.attempt(), exited.streak(), exited.id(), exited.startedAt(),
                 exited.finishedAt(), exited.exitCode(), exited.reason(), message);
+    }
+
+    private String stopCause(Attempt attempt, PodState work) {
+        String noted = work.stopCauses.remove(attempt);
+        if (noted != null) {
+            return noted;
+        }
+        try {
+            Path file = stopCauseFile(attempt);
+            String saved = Files.exists(file) ? Files.readString(file) : "";
+            String number = attempt.number() + " ";
+            return saved.startsWith(number) ? saved.substring(number.length()) : "";
+        } catch (IOException e) {
+            log.warn("cannot read why container {} was stopped: {}", attempt, e.toString());
+            return "";
+        }
     }
 
     private String read(ContainerState.Exited exited, Container container, int limit) {
@@ -138,6 +166,11 @@ record TerminationMessages(ContainerRuntime runtime) {
     private static boolean namesDefaultPath(Container container) {
         return Stream.of(container.getCommand(), container.getArgs()).flatMap(Stream::ofNullable).flatMap(List::stream)
                 .anyMatch(word -> word.contains(DEFAULT_PATH));
+    }
+
+    /** Has the number of the container's last run that was stopped for a cause, and that cause. */
+    private Path stopCauseFile(Attempt attempt) {
+        return runtime.volumes(attempt.pod()).resolve(DIRECTORY).resolve(attempt.container() + ".stop-cause");
     }
 
     private Path file(Attempt attempt) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -686,6 +687,21 @@ abstract class GateContract {
         rig.grant(1, HOUR);
         assertThat(gate.waitFor()).isEqualTo(143);
         assertThat(rig.read("log")).contains("postStart hook");
+    }
+
+    @Test
+    void aProgramThatIsStoppedForItsHookIsNeverReadyAndDoesNotExitWithZero() throws Exception {
+        Process gate = rig.start(
+                rig.container("trap ': >stopping; until [ -e go ]; do sleep 0.05; done; exit 0' TERM; " + IDLE));
+        assertThat(rig.probe("post-start", "exec", "sh", "-c", "until [ -e started ]; do sleep 0.05; done; exit 1")
+                .waitFor()).isZero();
+        Process startup = rig.probe("startup", "exec", "touch", "probed");
+        rig.grant(1, HOUR);
+        rig.awaitFile("stopping");
+        assertThat(startup.waitFor(500, TimeUnit.MILLISECONDS)).as("the startup probe has returned").isFalse();
+
+        Files.createFile(rig.folder.resolve("go"));
+        assertThat(gate.waitFor()).isEqualTo(143);
     }
 
     @Test

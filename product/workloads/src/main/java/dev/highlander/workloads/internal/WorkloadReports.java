@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
@@ -24,8 +23,6 @@ import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.internal.pipeline.status.GuardedStatus;
 import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.internal.pipeline.status.UnknownStatus;
-import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -83,13 +80,7 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
         // Only the newest pod counts, because a cron job keeps those of earlier specs.
         return snapshot.observed().pods().stream()
                 .max(Comparator.comparing(pod -> requireNonNullElse(pod.getMetadata().getCreationTimestamp(), "")))
-                .map(WorkloadReports::note).orElse("");
-    }
-
-    private static String note(Pod pod) {
-        boolean wentToBackground = new PodFacts(pod).lastEnd()
-                .filter(end -> HostProgram.WENT_TO_BACKGROUND.equals(end.getMessage())).isPresent();
-        return wentToBackground ? HostProgram.WENT_TO_BACKGROUND : PodNotice.LIMITS_IGNORED.messageOf(pod);
+                .map(PodNotice.LIMITS_IGNORED::messageOf).orElse("");
     }
 
     /** A standby has no other status of the guard than the watch's for an entry of the config file, whose status is not stored. */

@@ -33,6 +33,7 @@ final class GuardLinks {
     /** The last word of the gate's status file; see protocol.c. */
     private static final Pattern FLAGS = Pattern.compile(" ([0-9]{1,9})\\s*$");
     private static final int FLAG_LEFTOVERS = 1 << 5;
+    private static final int FLAG_HOOK_FAILED = 1 << 6;
 
     private final Path root;
 
@@ -99,9 +100,18 @@ final class GuardLinks {
 
     /** Whether a gate that has exited had to kill processes after its command's exit. */
     boolean hasKilledLeftovers() throws IOException {
+        return hasFlag(FLAG_LEFTOVERS);
+    }
+
+    /** Whether the gate has stopped its command for a failed postStart hook. */
+    boolean hasHookFailed() throws IOException {
+        return hasFlag(FLAG_HOOK_FAILED);
+    }
+
+    private boolean hasFlag(int flag) throws IOException {
         Path status = root.resolve(STATUS, "status");
         Matcher flags = FLAGS.matcher(Files.exists(status) ? Files.readString(status) : "");
-        return flags.find() && (Integer.parseInt(flags.group(1)) & FLAG_LEFTOVERS) != 0;
+        return flags.find() && (Integer.parseInt(flags.group(1)) & flag) != 0;
     }
 
     /** Whether a command is the gate's wrapper around a probe or hook of this container. */

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.reconcile.internal.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the files from which {@code host-program.sh} starts a host program, and builds the commands that call that script.
@@ -23,6 +26,7 @@ import java.util.stream.Stream;
  * variables or directory: the script applies those after the gate has started it, and after the change of user.
  */
 record HostLauncher(Machine machine, LaunchResolver resolver) {
+    private static final Logger log = LoggerFactory.getLogger(HostLauncher.class);
     private static final String SCRIPT = ShellResource.read("host-program.sh");
     /** Tells the gate's wrapper where a network probe goes. */
     private static final String POD_IP = "HIGHLANDER_POD_IP";
@@ -39,6 +43,9 @@ record HostLauncher(Machine machine, LaunchResolver resolver) {
             prepareResolved(asked, resolver.resolve(asked), draft, directory);
         } catch (LaunchFailure e) {
             draft.create("problem", String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            log.error("cannot start container {}", asked.attempt(), e);
+            draft.create("problem", StartFailure.describe(e));
         }
     }
 

@@ -75,7 +75,7 @@ class Launcher {
                 containers.prepare(launch, draft, directory);
             }
             Files.move(draft.path(), directory.path(), StandardCopyOption.ATOMIC_MOVE);
-        } catch (StartRefused | IOException e) {
+        } catch (StartRefused | IOException | RuntimeException e) {
             draft.deleteSecrets();
             throw e;
         }

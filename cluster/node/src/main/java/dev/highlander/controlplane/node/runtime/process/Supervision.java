@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.reconcile.internal.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -168,15 +169,28 @@ final class Supervision {
         if (directory.gated()) {
             return new GuardLinks(directory.path()).hasKilledLeftovers();
         }
-        // A probe that is running, or a logger at the end of a pipe, needs a moment to exit.
+        // A logger at the end of a pipe needs a moment to exit.
         Deadline deadline = new Deadline(Duration.ofMillis(200));
-        while (!ProcessTree.ofProgram(directory, machine.cgroups()).isEmpty()) {
+        while (hasLeftovers(directory)) {
             if (deadline.passed()) {
                 return true;
             }
             deadline.pause();
         }
         return false;
+    }
+
+    /** A probe or hook in progress is none. It has the session of a child of this process, unless that is PID 1 and inherits daemons. */
+    private boolean hasLeftovers(AttemptDirectory directory) throws IOException {
+        List<ProcStat> processes = ProcessTree.ofProgram(directory, machine.cgroups());
+        long self = ProcessHandle.current().pid();
+        Set<Long> ownSessions = new HashSet<>();
+        for (ProcStat process : processes) {
+            if (process.parent() == self && self != 1) {
+                ownSessions.add(process.session());
+            }
+        }
+        return processes.stream().anyMatch(process -> !ownSessions.contains(process.session()));
     }
 
     /** What is left of a run whose command has exited stays. A run that has lost its supervisor is stopped. */
@@ -274,6 +288,8 @@ final class Supervision {
             message = problem;
         } else if (memoryKills > 0) {
             reason = "OOMKilled";
+        } else if (directory.gated() && new GuardLinks(directory.path()).hasHookFailed()) {
+            message = StartFailure.HOOK;
         }
         return new AttemptDirectory.Ending(directory.id(), started.toEpochMilli(), finished.toEpochMilli(), code,
                 reason, message);

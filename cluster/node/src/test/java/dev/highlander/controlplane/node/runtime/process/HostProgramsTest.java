@@ -208,6 +208,20 @@ class HostProgramsTest {
     }
 
     @Test
+    void aHookInProgressIsNoDaemon() throws Exception {
+        runtime.start(script(Mode.PROCESS, "until [ -e hooked ]; do sleep 0.05; done").build());
+
+        try (Execution _ = runtime.exec(attempt, List.of("sh", "-c", ": >hooked; sleep 300; true"))) {
+            assertThat(exit().message()).isEmpty();
+        }
+    }
+
+    @Test
+    void anUnexpectedErrorAtTheStartFailsTheAttempt() throws Exception {
+        assertThat(startError(as("", "/etc/no\0path", "true"))).contains("unexpected error", "InvalidPathException");
+    }
+
+    @Test
     void theCommandsPidIsKnownWhileItRuns() throws Exception {
         runtime.start(script(Mode.PROCESS, "echo $$ >worker.pid; exec sleep 300").build());
         assertThat(runtime.commandPid(attempt)).contains(pid("worker"));

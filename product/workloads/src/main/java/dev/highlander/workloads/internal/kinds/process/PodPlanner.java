@@ -8,6 +8,7 @@ import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
  * <ol>
  * <li>A pod is created only when none of its name exists. The kubelet removes a terminating pod after its last process has ended.
  * <li>A failed pod stays until its back-off has passed, and is replaced at most {@code maxRestarts} times in a row.
+ * <li>A program that went to the background is not started again, because each start would kill its daemon.
  * <li>Only the main container decides between completion and failure, and an exit that was caused from outside is neither.
  * </ol>
  *
@@ -66,9 +68,12 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         }
         PodFacts facts = new PodFacts(pod.get());
         Plan plan = Planner.obstacle(scope, pod.get()).orElseGet(() -> existing(facts, timers));
+        // A guard, and any version up to 0.10.0, records an exit that has left a daemon as a completion.
         return (completed && !suspended && facts.finished() && !plan.is(Phase.Refused)
-                ? done.with(plan.actions()).requeue(plan.requeueAfter())
-                : plan).about(pod.filter(scope::owns));
+                && !plan.is(Reason.WentToBackground)
+                        ? done.with(plan.actions()).requeue(plan.requeueAfter())
+                        : plan)
+                .about(pod.filter(scope::owns));
     }
 
     private Plan missing(Counters counters, String predecessor) {
@@ -97,6 +102,13 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CHANGED, reset));
         }
         Phase phase = phaseOf(pod);
+        if (Attempts.wentToBackground(pod.pod()) && !pod.interrupted()) {
+            Plan failed = Plan.of(Phase.Failed, Reason.WentToBackground,
+                    "correct the command, or run `highlander restart " + scope.key().name() + "` to try again");
+            return scope.needsAdoption(pod.pod(), ownerUid)
+                    ? failed.with(new Action.Adopt(pod.pod(), fingerprint))
+                    : failed;
+        }
         if (scope.needsAdoption(pod.pod(), ownerUid)) {
             // Whether a failure is final is decided after the adoption.
             return Plan

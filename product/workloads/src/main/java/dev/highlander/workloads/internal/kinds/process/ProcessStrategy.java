@@ -11,6 +11,7 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.FailureCount;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
@@ -57,7 +58,7 @@ public final class ProcessStrategy implements KindStrategy {
 
     /** The first slot in this order gives the status. */
     private enum Rank {
-        COMPLETED, HOLDER, READY, RUNNING, NOT_FAILED, FAILED, GONE
+        WENT_TO_BACKGROUND, COMPLETED, HOLDER, READY, RUNNING, NOT_FAILED, FAILED, GONE
     }
 
     /** Every name that a pod of a process can have; without standbys it has the first. */
@@ -160,7 +161,9 @@ public final class ProcessStrategy implements KindStrategy {
             boolean completedByOther = completedBy.isPresent() && !completedBy.get().equals(name);
             boolean superfluous = completedByOther && facts.isPresent() && !facts.get().finished();
             boolean desired = names.indexOf(name) < replicas && !superfluous;
-            boolean didTheWork = completed && facts.isPresent() && facts.get().completed();
+            // The Lease tells of the holder's exit before its pod does, which alone shows whether that was a success.
+            boolean didTheWork = completed && facts.isPresent()
+                    && (hasEndedForGood(facts.get()) || completedBy.equals(Optional.of(name)));
             if (desired || didTheWork) {
                 PodPlanner planner = createPlanner(snapshot, name, facts);
                 Snapshot.PodTimers timers = snapshot.tracked().pods().getOrDefault(name, initialTimers);
@@ -194,7 +197,7 @@ public final class ProcessStrategy implements KindStrategy {
         Rendering rendering = snapshot.rendering().orElseThrow();
         String fingerprint = rendering.fingerprint();
         // The pod that did the work stays, with its log, although the controller's settings have changed since.
-        if (present.isPresent() && present.get().completed()) {
+        if (present.isPresent() && hasEndedForGood(present.get())) {
             String own = present.get().annotation(Marks.FINGERPRINT);
             if (!own.isEmpty() && own.equals(snapshot.history().completion().fingerprint())) {
                 fingerprint = own;
@@ -211,6 +214,10 @@ public final class ProcessStrategy implements KindStrategy {
                 snapshot.configDigest(), plain, create, snapshot.history().failures().count());
     }
 
+    private static boolean hasEndedForGood(PodFacts pod) {
+        return pod.completed() || Attempts.wentToBackground(pod.pod());
+    }
+
     /** Two pods may exist at once only if both are guarded. */
     private static String findPredecessor(Snapshot snapshot, List<Pod> pods) {
         boolean guarded = snapshot.rendering().flatMap(Rendering::guard).isPresent();
@@ -223,6 +230,9 @@ public final class ProcessStrategy implements KindStrategy {
     }
 
     private static Rank rank(Slot slot, String holder) {
+        if (slot.plan.is(Reason.WentToBackground)) {
+            return Rank.WENT_TO_BACKGROUND;
+        }
         if (slot.plan.is(Phase.Completed)) {
             return Rank.COMPLETED;
         }

@@ -8,6 +8,7 @@ import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.reconcile.internal.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  * <li>The main container decides, or the init container beyond which the pod has not come.
  * <li>An init container's failure is an attempt of its own, also after its retry has succeeded.
- * <li>A program that was told to stop has not succeeded, whatever its exit code.
+ * <li>A program that was told to stop has not succeeded, whatever its exit code. Neither has one whose daemon was killed.
  * <li>A program that had ended before that keeps its own outcome, however late its node reports it.
  * </ol>
  *
@@ -50,6 +51,8 @@ public final class Attempts {
     private static final int NO_EXIT_CODE = -1;
     /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
     private static final String HAND_OVER = "the program hands over to another pod";
+    /** The reasons of a pod that its node has failed at a start. */
+    private static final Set<String> FAILED_STARTS = Set.of(SharedAgent.FAILED, StartFailure.UNEXPECTED);
     private static final int SIGNAL_BASE = 128;
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
@@ -188,6 +191,17 @@ public final class Attempts {
         return end.isPresent() && isByGate(pod, container.getName(), end.get());
     }
 
+    /** Whether a pod's program has exited at its start and left a daemon, and the pod does not restart it. */
+    public static boolean wentToBackground(Pod pod) {
+        PodFields fields = new PodFields(pod);
+        Optional<ContainerStateTerminated> end = fields.mainStatus().flatMap(main -> exit(main.getState()));
+        return end.isPresent() && wentToBackground(end.get()) && !"Always".equals(pod.getSpec().getRestartPolicy());
+    }
+
+    private static boolean wentToBackground(ContainerStateTerminated end) {
+        return HostProgram.WENT_TO_BACKGROUND.equals(end.getMessage());
+    }
+
     /** Reads the container in which an attempt ran. */
     private static Attempts ofContainer(Pod pod, Attempt attempt) {
         return new Attempts(new Attempts(pod, Optional.empty()), attempt.container());
@@ -199,8 +213,8 @@ public final class Attempts {
         }
         ContainerState state = containerStatus.map(ContainerStatus::getState).orElse(null);
         Optional<ContainerStateTerminated> end = exit(state);
-        if (SharedAgent.FAILED.equals(pod.status().getReason())) {
-            // Any exit is that of the gate, which the node has stopped.
+        if (FAILED_STARTS.contains(text(pod.status().getReason()))) {
+            // Any exit is that of an earlier attempt, or of a process that the node has stopped.
             Attempt failed = createAttempt(restarts, "", end.map(ContainerStateTerminated::getFinishedAt).orElse(""),
                     NO_EXIT_CODE);
             return Optional.of(addServerToMessage(
@@ -303,8 +317,15 @@ public final class Attempts {
                 || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
             return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
         }
+        if (text(end.getMessage()).startsWith(StartFailure.HOOK)) {
+            return attempt.with(RunResult.Failed, Cause.StartFailed,
+                    subject() + " was stopped" + detail(end.getMessage()));
+        }
         if (code(end) != 0) {
             return attempt.with(RunResult.Failed, classifyFailure(end), message);
+        }
+        if (wentToBackground(end)) {
+            return attempt.with(RunResult.Failed, Cause.ExitCode, HostProgram.WENT_TO_BACKGROUND);
         }
         return mustKeepRunning(end)
                 ? attempt.with(RunResult.Failed, Cause.ExitCode, message)

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.internal.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -20,10 +21,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Adds to a pod's status what only its Warning events tell: that a probe has killed its program, or that it was evicted. Pure. */
+/** Adds to a pod's status what only its Warning events tell: that a probe or hook has killed its program, or that it was evicted. Pure. */
 public record PodEvents(Pod pod, List<Event> events) {
     public static final String UNHEALTHY = "Unhealthy";
     public static final String EVICTED = "Evicted";
+    public static final String HOOK_FAILED = "FailedPostStartHook";
 
     private static final String LIVENESS_FAILED = "Liveness probe failed";
     private static final String STARTUP_FAILED = "Startup probe failed";
@@ -47,7 +49,22 @@ public record PodEvents(Pod pod, List<Event> events) {
                     end.setReason(Attempts.PROBE_FAILED);
                     end.setMessage(message(event));
                 }));
+        explainFailedHook(new PodFacts(copy));
         return copy;
+    }
+
+    /** Times have whole seconds, so an event at the start of a restarted container may be about the one before. */
+    private void explainFailedHook(PodFacts copy) {
+        ContainerStateTerminated end = copy.lastEnd().orElse(null);
+        if (end == null || requireNonNullElse(end.getMessage(), "").startsWith(StartFailure.HOOK)) {
+            return;
+        }
+        Instant earliest = Timestamps.orEpoch(end.getStartedAt()).plusSeconds(copy.restartsInPlace() > 0 ? 1 : 0);
+        Instant exit = Timestamps.orEpoch(end.getFinishedAt());
+        if (latest(HOOK_FAILED, event -> isAboutMain(event) && !last(event).isBefore(earliest)
+                && !first(event).isAfter(exit)).isPresent()) {
+            end.setMessage(StartFailure.HOOK);
+        }
     }
 
     /** Whether an attempt has a cause that is known from events, which can arrive after its exit. */
@@ -65,8 +82,7 @@ public record PodEvents(Pod pod, List<Event> events) {
         boolean liveness = message(event).startsWith(LIVENESS_FAILED);
         String kind = liveness ? LIVENESS_FAILED : STARTUP_FAILED;
         String main = new PodFacts(pod).mainName();
-        String field = event.getInvolvedObject().getFieldPath();
-        if (!message(event).startsWith(kind) || (field != null && !field.endsWith("{" + main + "}"))
+        if (!message(event).startsWith(kind) || !isAboutMain(event)
                 || last(event).isBefore(Timestamps.orEpoch(end.getStartedAt()))
                 || first(event).isAfter(Timestamps.orEpoch(end.getFinishedAt()))) {
             return false;
@@ -97,6 +113,11 @@ public record PodEvents(Pod pod, List<Event> events) {
         boolean withoutGap = alike.stream().allMatch(each -> last(each).isBefore(since.plusSeconds(failures * period)));
         return failures >= threshold
                 && (withoutGap || !last(event).plusSeconds(2).isBefore(Timestamps.orEpoch(end.getFinishedAt())));
+    }
+
+    private boolean isAboutMain(Event event) {
+        String field = event.getInvolvedObject().getFieldPath();
+        return field == null || field.endsWith("{" + new PodFacts(pod).mainName() + "}");
     }
 
     private Optional<Event> latest(String type, Predicate<Event> filter) {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What only events tell about pods: why they do not start, which probe fails, and some evictions. Thread-safe. */
+/** What only events tell about pods: why they do not start, which probe or hook fails, and some evictions. Thread-safe. */
 public final class WarningEvents {
     private static final String BY_SUBJECT = "subject";
     private static final Set<String> START_FAILURES = Set.of("FailedCreate", "FailedMount", "FailedAttachVolume",
@@ -102,6 +102,6 @@ public final class WarningEvents {
     private static boolean isRelevant(Event event) {
         String reason = String.valueOf(event.getReason());
         return START_FAILURES.contains(reason) || reason.equals(PodEvents.UNHEALTHY)
-                || reason.equals(PodEvents.EVICTED);
+                || reason.equals(PodEvents.EVICTED) || reason.equals(PodEvents.HOOK_FAILED);
     }
 }

@@ -21,7 +21,7 @@ public enum Reason implements Cause {
     SpecChanged, Starting, StorageClassDiffers, Superseded, Suspended, Suspending, TenantPaused, UnfencedVolume,
     VolumeInUse,
     VolumeResizeFailed,
-    VolumeResizing, WaitingForGroup, WaitingForLease, WorkloadPaused, WriteFailed,
+    VolumeResizing, WaitingForGroup, WaitingForLease, WentToBackground, WorkloadPaused, WriteFailed,
     // Of events only.
     AnnotationIgnored, AttemptFailed, Created, Deleted, DetachRequested, Drill, Failover, GuardLimited, GuardRemoved,
     HandedOver,

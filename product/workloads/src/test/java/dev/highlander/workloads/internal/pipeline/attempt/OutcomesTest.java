@@ -2,6 +2,8 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The outcomes that depend on times. The Job starts at second 10, and its deadline is at second 40. */
 class OutcomesTest {
@@ -147,6 +150,43 @@ class OutcomesTest {
 
         assertThat(Attempts.current(new PodEvents(exited("a", 10, code, 100).build(), List.of(event)).explained()))
                 .map(Attempt::cause).contains(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # the event's time, restarts, result of an exit with 0 from second 10 to 100
+            10,  0, Failed
+            99,  0, Failed
+            11,  1, Failed
+            10,  1, Succeeded
+            101, 0, Succeeded
+            """)
+    void aKubeletsFailedHookFailsTheAttemptInWhichItRan(int time, int restarts, RunResult result) {
+        Event event = new EventBuilder().withNewInvolvedObject().endInvolvedObject().withReason("FailedPostStartHook")
+                .withFirstTimestamp(at(time)).withLastTimestamp(at(time)).build();
+        Pod pod = exited("a", 10, 0, 100).editStatus().editFirstContainerStatus().withRestartCount(restarts)
+                .endContainerStatus().endStatus().build();
+
+        assertThat(Attempts.current(new PodEvents(pod, List.of(event)).explained())).map(Attempt::result)
+                .contains(result);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PostStartHook failed: no table", HostProgram.WENT_TO_BACKGROUND})
+    void anExitWithZeroHasFailedIfItsNodeSaysWhy(String message) {
+        Pod pod = exited("a", 10, 0, 12).build();
+        new PodFacts(pod).exit().orElseThrow().setMessage(message);
+
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Failed);
+        assertThat(new PodFacts(pod).lastError()).endsWith(message);
+    }
+
+    @Test
+    void anUnexpectedErrorAtAStartIsAFailureWhateverHasExited() {
+        Pod pod = exited("a", 10, 0, 12).editStatus().withPhase("Failed").withReason(StartFailure.UNEXPECTED)
+                .endStatus().build();
+
+        assertThat(Attempts.current(pod)).map(Attempt::cause).contains(Attempt.Cause.StartFailed);
     }
 
     @Test
