@@ -15,6 +15,7 @@ import dev.highlander.workloads.internal.AppliedWorkloads;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.ControllerContext.Access;
 import dev.highlander.workloads.internal.LeaderTerm;
+import dev.highlander.workloads.internal.RemovedCopies;
 import dev.highlander.workloads.internal.RolloutRules;
 import dev.highlander.workloads.internal.guard.failover.lease.ControllerWitness;
 import dev.highlander.workloads.internal.guard.outage.NodeLoss;
@@ -353,7 +354,8 @@ public final class WorkloadController implements AutoCloseable {
     /** How far a declared workload has followed its spec, from memory. The result's type is no API. */
     public RolloutRules progress(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
-        return new RolloutRules(snapshot, context.report(key).status());
+        return new RolloutRules(snapshot, context.report(key).status(),
+                new RemovedCopies(context.cache, context.desired).of(snapshot));
     }
 
     /** Which pods the declared workloads still want, once {@link #synced}. The result's type is no API. */

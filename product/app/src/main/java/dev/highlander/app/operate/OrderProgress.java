@@ -22,6 +22,7 @@ final class OrderProgress {
     private final Set<String> failedAttempts = new HashSet<>();
     private State state = State.Pending;
     private String attempts = "";
+    private boolean wasReady;
     private Duration since = Duration.ZERO;
     private String message = "the controller has not seen the order yet";
     private List<String> output = List.of();
@@ -88,6 +89,13 @@ final class OrderProgress {
         state = next;
         attempts = rollout.attempts();
         message = next == rollout.state() ? rollout.message() : crash.orElseThrow().message();
+        // A worker that recycles itself is never ready for long. Only an exit since the order tells of the present.
+        if (wasReady && !hasFailed() && !rollout.recycled().isEmpty()
+                && !rollout.recycled().equals(before.recycled())) {
+            state = State.Done;
+            message = "has exited with 0, and starts again";
+        }
+        wasReady |= state == State.Ready;
     }
 
     private boolean takeOutput(Rollout rollout) {

@@ -42,8 +42,24 @@ class OrderProgressTest {
         assertThat(resume.hasFailed()).isFalse();
     }
 
+    @Test
+    void anEarlyExitCountsOnlyIfItIsNewAndTheWorkerHasBeenReady() {
+        OrderProgress resume = new OrderProgress("resume", recycled(State.Pending, "a/0"));
+        assertThat(resume.observe(recycled(State.Pending, "a/1"), Duration.ZERO)).as("never ready").isFalse();
+
+        resume = new OrderProgress("resume", recycled(State.Ready, "a/0"));
+        assertThat(resume.observe(recycled(State.Ready, "a/0"), Duration.ZERO)).isFalse();
+        assertThat(resume.observe(recycled(State.Pending, "a/0"), Duration.ofSeconds(1))).as("old").isFalse();
+        assertThat(resume.observe(recycled(State.Pending, "a/1"), Duration.ofSeconds(2))).isTrue();
+        assertThat(resume.hasFailed()).isFalse();
+    }
+
+    private static Rollout recycled(State state, String attempt) {
+        return new Rollout(false, "", state, "", "", attempt, List.of(), RunHistory.EMPTY.lastExit());
+    }
+
     private static Rollout rollout(String restartedAt, String attempts, Rollout.Failure... failures) {
-        return new Rollout(false, restartedAt, State.Ready, "is ready", attempts, List.of(failures),
+        return new Rollout(false, restartedAt, State.Ready, "is ready", attempts, "", List.of(failures),
                 new RunHistory.Exit(CRASH.id(), "pod", 3, "", "2027-01-01T00:00:00Z no such table\n"));
     }
 }

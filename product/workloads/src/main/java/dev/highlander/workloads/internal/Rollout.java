@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import dev.highlander.resources.custom.RunHistory;
 import java.util.List;
@@ -11,13 +13,18 @@ import java.util.List;
  * @param restartedAt the time of the last restart that this controller has seen; empty if there was none
  * @param message what is awaited, or has been reached
  * @param attempts identifies the programs that are ready; it changes with each new start
+ * @param recycled the id of the last attempt if that has exited early with 0 and starts again; otherwise empty
  * @param failures the last failed attempt of each current pod
  * @param lastExit the last failure whose output is saved
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Rollout(boolean suspended, String restartedAt, State state, String message, String attempts,
-        List<Failure> failures,
-        RunHistory.Exit lastExit) {
+        String recycled, List<Failure> failures, RunHistory.Exit lastExit) {
+    /** A controller of 0.10.0 reports no {@code recycled}. */
+    public Rollout {
+        recycled = requireNonNullElse(recycled, "");
+    }
+
     /** {@code Ready} can still turn into a failure, and {@code Done} cannot. */
     public enum State {
         Pending, Ready, Done, Failed

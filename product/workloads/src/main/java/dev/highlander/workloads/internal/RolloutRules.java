@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal;
 
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunResult;
@@ -25,8 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Derives a workload's {@link Rollout}. A status can be older than the order, so only the objects prove progress. Pure. */
-public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
+/**
+ * Derives a workload's {@link Rollout}. A status can be older than the order, so only the objects prove progress. Pure.
+ *
+ * @param removedCopies the names of the {@link RemovedCopies} of its entry that may still run
+ */
+public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String> removedCopies) {
     private static final Set<String> CANNOT_START = Set.of("CrashLoopBackOff", "ImagePullBackOff", "ErrImageNeverPull",
             "InvalidImageName",
             "CreateContainerConfigError", "CreateContainerError");
@@ -37,6 +42,9 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
         }
         if (snapshot.key().kind() == WorkloadKind.CRON_JOB) {
             return ofCronJob();
+        }
+        if (isSuspended() && !removedCopies.isEmpty()) {
+            return in(State.Pending, "the removed " + String.join(", ", removedCopies) + " may still be running");
         }
         if (isSuspended()) {
             return livePods().isEmpty() && (status.phase() == Phase.Suspended || status.phase() == Phase.Completed)
@@ -67,8 +75,12 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
     }
 
     private Rollout ofProgram() {
-        if (!snapshot.history().completion().fingerprint().isEmpty()) {
-            return in(State.Done, "has completed");
+        // A guard records a completion before the pod shows how its program has ended.
+        if (!snapshot.history().completion().fingerprint().isEmpty()
+                && snapshot.observed().pods().stream().noneMatch(Attempts::wentToBackground)) {
+            return livePods().stream().map(PodFacts::new).allMatch(pod -> pod.finished() || pod.ending())
+                    ? in(State.Done, "has completed")
+                    : in(State.Pending, "its node has not reported the exit yet");
         }
         List<Pod> current = currentPods();
         for (Pod pod : current) {
@@ -85,10 +97,6 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
                 .filter(health -> health.reason().equals(Reason.NoReplicas.name())).isPresent()) {
             return in(State.Done, "has no replicas");
         }
-        // Such a worker is never ready for long.
-        if (current.stream().anyMatch(RolloutRules::wasRecycledEarly)) {
-            return in(State.Done, "has exited with 0, and starts again");
-        }
         boolean awaitsLease = current.stream().anyMatch(pod -> GuardedPod.isGuarded(pod.getSpec()))
                 && status.guard().holder().isEmpty();
 
@@ -99,7 +107,8 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
 
     private Rollout in(State state, String message) {
         return new Rollout(isSuspended(), restartedAt(), state, message, attempts() + "@" + status.guard().epoch(),
-                currentPods().stream().flatMap(pod -> failure(pod).stream()).toList(), snapshot.history().lastExit());
+                recycled(), currentPods().stream().flatMap(pod -> failure(pod).stream()).toList(),
+                snapshot.history().lastExit());
     }
 
     /** An observer of custom resources lacks the controller's settings, and so cannot compare fingerprints. */
@@ -140,8 +149,13 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status) {
                 .map(attempt -> new Rollout.Failure(attempt.id(), attempt.message()));
     }
 
-    private static boolean wasRecycledEarly(Pod pod) {
-        return new PodFacts(pod).lastEnd().filter(end -> HostProgram.RECYCLED.equals(end.getReason())).isPresent();
+    private String recycled() {
+        for (Pod pod : currentPods()) {
+            if (new PodFacts(pod).lastEnd().filter(end -> HostProgram.RECYCLED.equals(end.getReason())).isPresent()) {
+                return Attempts.lastEnded(pod).map(Attempt::id).orElse("");
+            }
+        }
+        return "";
     }
 
     private boolean isSuspended() {
