@@ -26,6 +26,7 @@ import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.ServerControl;
+import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.ownership.fence.FileFence;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
@@ -45,15 +46,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One start of {@code up}. Each mode is a list of steps. A step adds what it starts to {@code closing}, so the parts
  * close in the reverse order, also after a failed start.
  */
 final class Startup {
+    private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
     private static final String USER = "system:highlander";
     /** The longest that the remaining components are delayed in favour of the first pods. */
     private static final Duration HEAD_START = Duration.ofMillis(700);
+    private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
 
     private final Closing closing;
     private final LoadedConfig loaded;
@@ -175,7 +180,18 @@ final class Startup {
         }
         EmbeddedCluster embedded = closing.add("cluster",
                 EmbeddedCluster.start(directory, options, hold::holds, time, clock));
+        awaitReportedEnds(embedded);
         return new Cluster(embedded, closing.add("client", embedded.client(USER)), hold);
+    }
+
+    /** A controller would take the statuses from before a crash for current, and call dead programs healthy. */
+    private static void awaitReportedEnds(EmbeddedCluster cluster) throws IOException, InterruptedException {
+        NodeAgent agent = cluster.agent().orElse(null);
+        // While the store refuses writes, the controller reports every status as unknown.
+        if (agent != null && !agent.awaitReportedEnds(REPORT_TIMEOUT, () -> cluster.trouble().isPresent())) {
+            LOG.warn(
+                    "cannot record yet which programs have ended while this server was down; statuses may be outdated");
+        }
     }
 
     private void endFormerNodes(Cluster cluster) throws IOException, InterruptedException {

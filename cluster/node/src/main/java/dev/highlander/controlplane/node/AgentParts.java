@@ -26,8 +26,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ final class AgentParts implements AutoCloseable {
     /** A failed heartbeat must be retried well within the lease's 40 s. */
     private static final Backoff HEARTBEAT = new Backoff(Duration.ofMillis(100), 2, Duration.ofSeconds(5), 0.1);
     private static final Duration SYNC = Duration.ofSeconds(1);
+    private static final Duration REPORT_POLL = Duration.ofMillis(20);
 
     private final ContainerRuntime runtime;
     private final Informers informers = new Informers();
@@ -144,6 +147,28 @@ final class AgentParts implements AutoCloseable {
 
     public PodStreams streams() {
         return streams;
+    }
+
+    boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless) throws IOException, InterruptedException {
+        long began = time.nanos();
+        if (!informers.awaitSync(timeout)) {
+            return false;
+        }
+        for (Pod listed : pods.list()) {
+            while (hasUnreportedEnd(StaticPods.uid(listed))) {
+                if (time.since(began).compareTo(timeout) > 0 || hopeless.getAsBoolean()) {
+                    return false;
+                }
+                Thread.sleep(REPORT_POLL);
+            }
+        }
+        return true;
+    }
+
+    private boolean hasUnreportedEnd(PodUid uid) throws IOException {
+        Optional<Pod> pod = byUid(uid);
+        return pod.isPresent() && StaleStatuses.hidesAnEnd(pod.get(),
+                runtime.observe(uid).map(ObservedPod::containers).orElse(Map.of()));
     }
 
     boolean mayRunAny(Predicate<ObservedPod> selected) {

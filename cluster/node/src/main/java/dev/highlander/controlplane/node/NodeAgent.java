@@ -14,6 +14,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -59,6 +60,17 @@ public final class NodeAgent implements AutoCloseable {
     public static NodeAgent start(KubernetesClient client, ContainerRuntime runtime, NodeOptions options,
             Predicate<Pod> held, InstantSource clock, TimeSource time) throws IOException {
         return new NodeAgent(AgentParts.start(client, runtime, options, held, clock, time));
+    }
+
+    /**
+     * Waits until the API server knows of each program that has ended while no agent ran.
+     *
+     * @param hopeless ends the wait early, as when the store refuses writes
+     * @return false if some status is still outdated
+     */
+    public boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless)
+            throws IOException, InterruptedException {
+        return parts.awaitReportedEnds(timeout, hopeless);
     }
 
     /** Provides the containers' logs. */

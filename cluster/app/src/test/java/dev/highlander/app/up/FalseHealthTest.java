@@ -1,0 +1,104 @@
+package dev.highlander.app.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.up.RunningWorld.Printed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Programs that do not work are not reported as healthy or done. */
+@Tag("integration")
+@Timeout(300)
+class FalseHealthTest {
+    private final Path folder;
+    private final Path starts;
+
+    FalseHealthTest(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        this.starts = Files.createFile(folder.resolve("starts"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Never", "OnFailure"})
+    void aProcessWhoseDaemonWasKilledHasFailedAndIsNotStartedAgain(String policy) throws Exception {
+        try (RunningWorld world = RunningWorld.start(folder, """
+                workloads:
+                  processes: [{name: web, restartPolicy: %s, command: [sh, -c, 'echo >>%s; setsid sleep 900 &']}]
+                """.formatted(policy, starts))) {
+            await().atMost(ChildUp.TIMEOUT).until(() -> world.cli("workloads").out().contains("Failed"));
+
+            assertThat(world.cli("resume", "web", "--wait")).returns(1, Printed::code).extracting(Printed::err)
+                    .asString().contains("keep the program in the foreground");
+            assertThat(world.cli("describe", "web").out()).contains("WentToBackground");
+            assertThat(Files.readAllLines(starts)).hasSize(1);
+        }
+    }
+
+    @Test
+    void suspendWaitsForACopyThatWasJustRemoved() throws Exception {
+        Path program = Files.writeString(folder.resolve("worker"), """
+                trap 'while [ $HIGHLANDER_COPY = 2 ] && [ -e %1$s ]; do sleep 0.05; done; exit' TERM
+                echo >>%1$s
+                while :; do sleep 1 & wait; done
+                """.formatted(starts));
+        String config = "workloads: {processes: [{name: worker, copies: %d, terminationGracePeriod: 10m, command: [sh, "
+                + program + "]}]}";
+        try (RunningWorld world = RunningWorld.start(folder, config.formatted(2))) {
+            try {
+                await().atMost(ChildUp.TIMEOUT).until(() -> Files.readAllLines(starts).size() == 2);
+                Files.writeString(folder.resolve("config.yaml"), config.formatted(1));
+                await().atMost(ChildUp.TIMEOUT).until(() -> world.cli("workloads").out().contains("Stopping"));
+
+                assertThat(world.cli("suspend", "worker", "--wait", "--timeout", "2s")).returns(1, Printed::code)
+                        .extracting(Printed::err).asString().contains("the removed worker-2");
+            } finally {
+                Files.delete(starts);
+            }
+            assertThat(world.cli("suspend", "worker", "--wait").code()).isZero();
+        }
+    }
+
+    @Test
+    void afterUpAndItsProgramsWereKilledTheControllerNeverSeesThemRunning() throws Exception {
+        try (ChildUp up = start("first.log").awaitAnnounced()) {
+            await().atMost(ChildUp.TIMEOUT).until(() -> healthyWorkers(up) == 20);
+            List<ProcessHandle> programs = ProcessHandle.of(up.pid()).orElseThrow().descendants().toList();
+            up.kill();
+            programs.forEach(ProcessHandle::destroyForcibly);
+        }
+        Files.createFile(folder.resolve("unready"));
+
+        try (ChildUp up = start("second.log").awaitAnnounced()) {
+            assertThat(up.json("api/workloads").findValues("healthy")).hasSize(20).noneMatch(JsonNode::asBoolean);
+        }
+    }
+
+    private ChildUp start(String log) throws IOException {
+        Path config = Files.writeString(folder.resolve("up.yaml"), """
+                workloads:
+                  processes:
+                    - name: worker
+                      copies: 20
+                      restartPolicy: Always
+                      command: [sleep, '900']
+                      readinessProbe: {exec: {command: [test, '!', -e, %s]}, timeoutSeconds: 30}
+                """.formatted(folder.resolve("unready")));
+        return ChildUp.start(folder.resolve(log), Map.of(), List.of(), "--config", config.toString(), "--data-dir",
+                folder.resolve("data").toString());
+    }
+
+    private static long healthyWorkers(ChildUp up) {
+        return up.json("api/workloads").findValues("healthy").stream().filter(JsonNode::asBoolean).count();
+    }
+}
