@@ -114,7 +114,7 @@ public final class ServerReports {
     }
 
     /** Version 1.0 or later counts as newer than all others, and so does a Node that is no server. */
-    private static int minorVersion(Node node) {
+    public static int minorVersion(Node node) {
         if (node.getStatus() == null || node.getStatus().getNodeInfo() == null) {
             return Integer.MAX_VALUE;
         }

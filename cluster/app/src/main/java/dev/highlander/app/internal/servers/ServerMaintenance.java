@@ -103,6 +103,7 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
                         + " Removing it starts them on other servers, so those without `failover` could run twice at once."
                         + " Make sure that it is off, and then add --confirm-off");
             }
+            UnclaimedRuns.takeBack(client, node, activePods(name));
             // Fails if the server has reported in the meantime.
             client.resource(node).lockResourceVersion(node.getMetadata().getResourceVersion()).delete();
             LOG.info("server removed name={}", name);

@@ -14,12 +14,16 @@ import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.ProgramLimits;
 import dev.highlander.testkit.ManualTime;
+import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -30,9 +34,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the servers of a shared store learn from each other's Nodes. {@code scripts/three-servers} runs real ones. */
@@ -154,6 +160,42 @@ class ServerNodesTest {
 
         maintenance.remove("two", true);
         assertThat(maintenance.list()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.11.0, waiting-pod", "0.10.0, ''"})
+    void aRemovalTakesBackOnlyARunThatTheServerWouldHaveClaimed(String version, String takenBack) {
+        server("two", "127.0.0.2", 10250);
+        client.nodes().withName("two").editStatus(node -> node.edit().editStatus().editNodeInfo()
+                .withKubeletVersion("v1.34.0+highlander-" + version).endNodeInfo().endStatus().build());
+        podOnTwo("worker", "WorkloadProcess", "");
+        podOnTwo("waiting", "Job", "");
+        podOnTwo("claimed", "Job", "");
+        client.pods().inNamespace("default").withName("claimed-pod").editStatus(pod -> {
+            PodNotice.START_CLAIMED.set(pod.getStatus(), "main/0 by node two");
+            return pod;
+        });
+        silenceTwo();
+
+        maintenance.remove("two", true);
+
+        assertThat(client.pods().inNamespace("default").list().getItems().stream().filter(UnstartedPods::includes)
+                .map(pod -> pod.getMetadata().getName()).collect(Collectors.joining(" "))).isEqualTo(takenBack);
+    }
+
+    @Test
+    void aRunThatIsClaimedDuringTheRemovalIsNotTakenBack() {
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("run", "Job", "");
+        List<Pod> read = client.pods().inNamespace("default").list().getItems();
+        client.pods().inNamespace("default").withName("run-pod").editStatus(pod -> {
+            PodNotice.START_CLAIMED.set(pod.getStatus(), "main/0 by node two");
+            return pod;
+        });
+
+        assertThatThrownBy(() -> UnclaimedRuns.takeBack(client, client.nodes().withName("two").require(), read))
+                .isInstanceOfSatisfying(KubernetesClientException.class,
+                        conflict -> assertThat(conflict.getCode()).isEqualTo(409));
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The pods that the leader has deleted after a change of the spec, and whose program provably never started. Such a pod
+ * The pods that the leader has deleted after a change of the spec, or that were evicted, and whose program provably never started. Such a pod
  * is no attempt of its run, although Kubernetes counts it as failed. Pure.
  *
  * <p>A pod's status may be stale. So the proof is either that the pod was deleted before it had a node, or its node's
@@ -37,10 +37,10 @@ public final class UnstartedPods {
 
     /** False for a pod that is withdrawn without a claim, because no Job counts that one. */
     public static boolean includes(Pod pod) {
-        if (!isDeletedAsOutdated(pod) || StartClaim.isWithdrawn(pod)) {
+        if (!(isDeletedAsOutdated(pod) || Interruptions.isDisrupted(pod)) || StartClaim.isWithdrawn(pod)) {
             return false;
         }
-        return pod.getSpec().getNodeName() == null
+        return (isDeletedAsOutdated(pod) && pod.getSpec().getNodeName() == null)
                 || (!PodNotice.NEVER_STARTED.messageOf(pod).isEmpty() && !hasFailedInitContainer(new PodFields(pod)));
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.attempt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -60,6 +61,17 @@ class UnstartedPodsTest {
         Pod pod = deletedPod("phase: Failed, " + BY_NODE, WAITING);
         pod.getMetadata().getAnnotations().clear();
         assertThat(UnstartedPods.includes(pod)).isFalse();
+        assertThat(Attempts.includingUnreported(pod, Optional.empty())).hasSize(1);
+    }
+
+    @Test
+    void aPodThatWasEvictedFromADeadNodeIsNoAttemptIfItNeverStarted() {
+        Pod pod = deletedPod("phase: Failed, " + BY_NODE, WAITING).edit().editStatus().addNewCondition()
+                .withType("DisruptionTarget").withStatus("True").endCondition().endStatus().build();
+        pod.getMetadata().getAnnotations().clear();
+        assertThat(Attempts.includingUnreported(pod, Optional.empty())).isEmpty();
+
+        PodNotice.NEVER_STARTED.set(pod.getStatus(), "");
         assertThat(Attempts.includingUnreported(pod, Optional.empty())).hasSize(1);
     }
 
