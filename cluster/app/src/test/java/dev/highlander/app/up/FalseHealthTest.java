@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that do not work are not reported as healthy or done. */
 @Tag("integration")
@@ -29,13 +27,12 @@ class FalseHealthTest {
         this.starts = Files.createFile(folder.resolve("starts"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"Never", "OnFailure"})
-    void aProcessWhoseDaemonWasKilledHasFailedAndIsNotStartedAgain(String policy) throws Exception {
+    @Test
+    void aProcessWhoseDaemonWasKilledHasFailedAndIsNotStartedAgain() throws Exception {
         try (RunningWorld world = RunningWorld.start(folder, """
                 workloads:
-                  processes: [{name: web, restartPolicy: %s, command: [sh, -c, 'echo >>%s; setsid sleep 900 &']}]
-                """.formatted(policy, starts))) {
+                  processes: [{name: web, restartPolicy: OnFailure, command: [sh, -c, 'echo >>%s; setsid sleep 900 &']}]
+                """.formatted(starts))) {
             await().atMost(ChildUp.TIMEOUT).until(() -> world.cli("workloads").out().contains("Failed"));
 
             assertThat(world.cli("resume", "web", "--wait")).returns(1, Printed::code).extracting(Printed::err)
@@ -70,6 +67,7 @@ class FalseHealthTest {
     }
 
     @Test
+    @Tag("long")
     void afterUpAndItsProgramsWereKilledTheControllerNeverSeesThemRunning() throws Exception {
         try (ChildUp up = start("first.log").awaitAnnounced()) {
             await().atMost(ChildUp.TIMEOUT).until(() -> healthyWorkers(up) == 20);

@@ -117,7 +117,7 @@ public final class CronHealth {
     }
 
     private static @Nullable Fault failedLastRun(CronState state) {
-        RunHistory.LastRun last = state.history().lastRun();
+        RunHistory.LastRun last = RecordResultStep.lastRunOrNewFailure(state);
         if (last.error().isEmpty()
                 || state.backlog().failures().stream().anyMatch(failure -> failure.job().equals(last.job()))) {
             return null;

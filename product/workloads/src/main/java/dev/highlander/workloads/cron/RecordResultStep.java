@@ -14,6 +14,16 @@ final class RecordResultStep {
         return Rule.first(state, BacklogRules::recordResult, RecordResultStep::recordLastRun);
     }
 
+    /** The last run as the record has it, or a later failure that no leader has recorded yet. */
+    static LastRun lastRunOrNewFailure(CronState state) {
+        Run run = lastFinished(state);
+        if (run == null || isRecorded(state, run) || state.hasSucceeded(run) || state.needsNextJob(run)
+                || state.isRepeated(run) || run.isOfBacklog()) {
+            return state.history().lastRun();
+        }
+        return new LastRun(run.name(), run.finishedAt().toString(), state.failure(run));
+    }
+
     private static @Nullable CronAction recordLastRun(CronState state) {
         Run run = lastFinished(state);
         if (run == null || isRecorded(state, run)) {

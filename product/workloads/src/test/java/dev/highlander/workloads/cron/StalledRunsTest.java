@@ -67,6 +67,14 @@ class StalledRunsTest {
     }
 
     @Test
+    void aRunThatHasFailedWithoutALeaderIsUnhealthyAtOnce() {
+        CronModel model = running("schedule: '1 12 * * *', backoffLimit: 0");
+        model.end(model.jobs.getFirst(), "Failed", "BackoffLimitExceeded");
+
+        assertThat(fault(model)).map(Fault::reason).contains("LastRunFailed");
+    }
+
+    @Test
     void aRunWhoseServerReportsNothingIsUnhealthy() {
         CronModel model = new CronModel("schedule: '1 12 * * *', user: backup");
         model.passMinutes(1);

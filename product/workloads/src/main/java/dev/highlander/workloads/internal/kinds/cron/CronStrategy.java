@@ -70,7 +70,7 @@ public final class CronStrategy implements KindStrategy {
     @Override
     public WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault) {
         Optional<CronState> runs = state(snapshot);
-        int activeRuns = runs.map(state -> state.active().size()).orElse(0);
+        Optional<Integer> activeRuns = runs.map(state -> state.active().size());
         WorkloadStatus status = snapshot.main()
                 .map(cron -> status((CronJob) cron, snapshot.observed().pods(), activeRuns))
                 .orElse(ObjectStatus.MISSING).status(snapshot, plan,
@@ -100,13 +100,13 @@ public final class CronStrategy implements KindStrategy {
 
     /** What a CronJob shows by itself. {@link CronHealth} judges the runs of one that the leader schedules. */
     public static ObjectStatus status(CronJob cron, List<Pod> pods) {
-        return status(cron, pods, 0);
+        return status(cron, pods, Optional.empty());
     }
 
-    /** The Jobs show {@code activeRuns} before the CronJob's status does. */
-    private static ObjectStatus status(CronJob cron, List<Pod> pods, int activeRuns) {
+    /** The Jobs show {@code activeRuns} before the CronJob's status does, which only a leader updates. */
+    private static ObjectStatus status(CronJob cron, List<Pod> pods, Optional<Integer> activeRuns) {
         CronJobStatus status = requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
-        int active = Math.max(activeRuns, status.getActive().size());
+        int active = activeRuns.orElse(status.getActive().size());
         boolean running = active > 0;
         String last = requireNonNullElse(status.getLastScheduleTime(), "");
         Finding finding = new Finding(running ? Phase.Running : Phase.Scheduled, "Scheduled", "", true, true, true, "",

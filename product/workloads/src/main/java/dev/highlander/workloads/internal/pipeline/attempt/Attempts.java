@@ -325,7 +325,8 @@ public final class Attempts {
             return attempt.with(RunResult.Failed, classifyFailure(end), message);
         }
         if (wentToBackground(end)) {
-            return attempt.with(RunResult.Failed, Cause.ExitCode, HostProgram.WENT_TO_BACKGROUND);
+            return attempt.with(RunResult.Failed, Cause.ExitCode,
+                    subject() + " went to the background" + detail(end.getMessage()));
         }
         return mustKeepRunning(end)
                 ? attempt.with(RunResult.Failed, Cause.ExitCode, message)

@@ -179,6 +179,7 @@ class OutcomesTest {
 
         assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Failed);
         assertThat(new PodFacts(pod).lastError()).endsWith(message);
+        assertThat(Attempts.terminationMessage(pod, Attempts.current(pod).orElseThrow())).isEmpty();
     }
 
     @Test
