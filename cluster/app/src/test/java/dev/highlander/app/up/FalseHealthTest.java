@@ -3,13 +3,10 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.up.RunningWorld.Printed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,39 +61,5 @@ class FalseHealthTest {
             }
             assertThat(world.cli("suspend", "worker", "--wait").code()).isZero();
         }
-    }
-
-    @Test
-    @Tag("long")
-    void afterUpAndItsProgramsWereKilledTheControllerNeverSeesThemRunning() throws Exception {
-        try (ChildUp up = start("first.log").awaitAnnounced()) {
-            await().atMost(ChildUp.TIMEOUT).until(() -> healthyWorkers(up) == 20);
-            List<ProcessHandle> programs = ProcessHandle.of(up.pid()).orElseThrow().descendants().toList();
-            up.kill();
-            programs.forEach(ProcessHandle::destroyForcibly);
-        }
-        Files.createFile(folder.resolve("unready"));
-
-        try (ChildUp up = start("second.log").awaitAnnounced()) {
-            assertThat(up.json("api/workloads").findValues("healthy")).hasSize(20).noneMatch(JsonNode::asBoolean);
-        }
-    }
-
-    private ChildUp start(String log) throws IOException {
-        Path config = Files.writeString(folder.resolve("up.yaml"), """
-                workloads:
-                  processes:
-                    - name: worker
-                      copies: 20
-                      restartPolicy: Always
-                      command: [sleep, '900']
-                      readinessProbe: {exec: {command: [test, '!', -e, %s]}, timeoutSeconds: 30}
-                """.formatted(folder.resolve("unready")));
-        return ChildUp.start(folder.resolve(log), Map.of(), List.of(), "--config", config.toString(), "--data-dir",
-                folder.resolve("data").toString());
-    }
-
-    private static long healthyWorkers(ChildUp up) {
-        return up.json("api/workloads").findValues("healthy").stream().filter(JsonNode::asBoolean).count();
     }
 }

@@ -149,7 +149,7 @@ final class AgentParts implements AutoCloseable {
         return streams;
     }
 
-    boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless) throws IOException, InterruptedException {
+    boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless) throws InterruptedException {
         long began = time.nanos();
         if (!informers.awaitSync(timeout)) {
             return false;
@@ -165,10 +165,16 @@ final class AgentParts implements AutoCloseable {
         return true;
     }
 
-    private boolean hasUnreportedEnd(PodUid uid) throws IOException {
+    private boolean hasUnreportedEnd(PodUid uid) {
         Optional<Pod> pod = byUid(uid);
-        return pod.isPresent() && StaleStatuses.hidesAnEnd(pod.get(),
-                runtime.observe(uid).map(ObservedPod::containers).orElse(Map.of()));
+        try {
+            return pod.isPresent() && StaleStatuses.hidesAnEnd(pod.get(),
+                    runtime.observe(uid).map(ObservedPod::containers).orElse(Map.of()));
+        } catch (IOException e) {
+            // One unreadable pod must not keep the server from starting.
+            log.warn("cannot tell whether pod {} still runs: {}", uid, e.toString());
+            return false;
+        }
     }
 
     boolean mayRunAny(Predicate<ObservedPod> selected) {

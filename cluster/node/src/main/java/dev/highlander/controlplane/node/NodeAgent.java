@@ -68,8 +68,7 @@ public final class NodeAgent implements AutoCloseable {
      * @param hopeless ends the wait early, as when the store refuses writes
      * @return false if some status is still outdated
      */
-    public boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless)
-            throws IOException, InterruptedException {
+    public boolean awaitReportedEnds(Duration timeout, BooleanSupplier hopeless) throws InterruptedException {
         return parts.awaitReportedEnds(timeout, hopeless);
     }
 
