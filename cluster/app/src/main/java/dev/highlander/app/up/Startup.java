@@ -185,7 +185,7 @@ final class Startup {
     }
 
     /** A controller would take the statuses from before a crash for current, and call dead programs healthy. */
-    private static void awaitReportedEnds(EmbeddedCluster cluster) throws IOException, InterruptedException {
+    private static void awaitReportedEnds(EmbeddedCluster cluster) throws InterruptedException {
         NodeAgent agent = cluster.agent().orElse(null);
         // While the store refuses writes, the controller reports every status as unknown.
         if (agent != null && !agent.awaitReportedEnds(REPORT_TIMEOUT, () -> cluster.trouble().isPresent())) {

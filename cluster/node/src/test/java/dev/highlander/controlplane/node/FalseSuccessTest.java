@@ -3,14 +3,13 @@ package dev.highlander.controlplane.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.reconcile.internal.StartFailure;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,22 +68,19 @@ class FalseSuccessTest {
     void theEndOfAProgramThatDiedWithItsAgentIsStoredWhenTheWaitReturns() throws Exception {
         world.create(NodeFixture.pod("job", "exec sleep 300").editSpec().withRestartPolicy("Never").endSpec());
         ProcessHandle program = ProcessHandle.of(NodeFixture.pid(world.awaitReady("job"))).orElseThrow();
-        world.leave();
+        world.agent().prepareDrain(); // it reports nothing from here on
         program.destroyForcibly();
-        await().atMost(Duration.ofMinutes(1)).until(this::hasExitCode);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> world.runtime().list().stream().noneMatch(ObservedPod::lives));
+        boolean returnedWhileStale = world.agent().awaitReportedEnds(Duration.ofMillis(100), () -> false);
+        world.leave();
         world.comeBack();
 
+        assertThat(returnedWhileStale).isFalse();
         assertThat(world.agent().awaitReportedEnds(Duration.ofMinutes(1), () -> false)).isTrue();
 
         assertThat(world.client.pods().inNamespace("default").withName("job").require().getStatus().getPhase())
                 .isEqualTo("Failed");
-    }
-
-    /** Whether the supervisor has noticed the exit. Until then, the program counts as running. */
-    private boolean hasExitCode() throws IOException {
-        try (Stream<Path> pods = Files.list(directory.resolve("node/pods"))) {
-            return !Files.readString(pods.findFirst().orElseThrow().resolve("containers/main/0/exit")).isBlank();
-        }
     }
 
     private static PodBuilder withInvalidPath(String name, String restartPolicy) {
