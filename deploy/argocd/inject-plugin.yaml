@@ -15,7 +15,7 @@ data:
         args:
           - |
             case ${ARGOCD_ENV_GUARD:-on} in
-              on) command=(inject --strict --image "${ARGOCD_ENV_GUARD_IMAGE:-$GUARD_IMAGE}") ;;
+              on) command=(inject --image "${ARGOCD_ENV_GUARD_IMAGE:-$GUARD_IMAGE}") ;;
               off) command=(uninject) ;;
               *) echo "GUARD: found $ARGOCD_ENV_GUARD, expected on or off" >&2; exit 2 ;;
             esac

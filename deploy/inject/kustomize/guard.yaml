@@ -10,5 +10,3 @@ metadata:
 spec:
   image: registry.example.com/team/k8-highlander:0.11.0-SNAPSHOT
   leaseDuration: 15s
-  # Fail if a registry is down, instead of leaving a sidecar unguarded.
-  strict: true

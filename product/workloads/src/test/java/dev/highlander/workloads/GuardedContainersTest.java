@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,21 +80,26 @@ class GuardedContainersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
-    void aSidecarGetsItsEntryPointFromItsRegistryOrStaysUnguarded(WorkloadKind kind) {
+    void noPodIsCreatedUntilTheEntryPointOfEachSidecarIsKnown(WorkloadKind kind) {
+        AtomicBoolean down = new AtomicBoolean(true);
         cluster.standby().readImagesFrom((image, _) -> {
-            if (!image.equals("allowed")) {
-                throw new IOException("its registry is not allowed");
+            if (image.equals("other") && down.get()) {
+                throw new IOException("its registry is down");
             }
             return new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of("/sync"), "");
         });
-        lead(kind, RUN + "guard: {}, sidecars: [{name: known, image: allowed}, {name: unknown, image: other}]");
+        lead(kind, RUN + "guard: {}, sidecars: [{name: known, image: allowed}, {name: late, image: other}]");
+        await().until(() -> cluster.status("web").phase() == Phase.Refused || !cluster.all(Pod.class).isEmpty());
+        assertThat(cluster.all(Pod.class)).isEmpty();
+        assertThat(cluster.status("web").lastError()).contains("other", "its registry is down", "guard.passive");
+
+        down.set(false);
+        cluster.pass(Duration.ofMinutes(1));
         Pod pod = awaitPods(1).getFirst();
 
-        assertThat(PodContainers.all(pod.getSpec())).filteredOn(container -> container.getName().equals("known"))
-                .singleElement().satisfies(known -> assertThat(known.getCommand()).endsWith("--", "/sync"));
-        await().untilAsserted(() -> assertThat(guard().unguardedContainers()).containsExactly("unknown"));
-        assertThat(guard().warnings().toString()).contains("container unknown is not guarded", "is not allowed");
-        assertThat(cluster.status("web").phase()).isNotEqualTo(Phase.Refused);
+        assertThat(PodContainers.all(pod.getSpec())).filteredOn(container -> container.getName().equals("late"))
+                .singleElement().satisfies(late -> assertThat(late.getCommand()).endsWith("--", "/sync"));
+        await().untilAsserted(() -> assertThat(guard().guardedContainers()).contains("known", "late"));
     }
 
     @Test
@@ -154,6 +160,8 @@ class GuardedContainersTest {
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
     void aLostPodWithAnUnguardedWriterStaysAndTheStatusGivesTheRemedy(WorkloadKind kind) throws IOException {
+        cluster.standby()
+                .readImagesFrom((_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""));
         lead(kind, RUN + "guard: {leaseDuration: 1h}, template: {spec: {volumes: [{name: d, hostPath: {path: /d}}],"
                 + " containers: [{name: main}, {name: sync, image: app, volumeMounts: [{name: d, mountPath: /d}]}]}}");
         Pod pod = report(awaitPods(1).getFirst(), "node", "Running", Map.of());

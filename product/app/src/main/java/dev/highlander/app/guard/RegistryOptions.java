@@ -20,7 +20,7 @@ final class RegistryOptions {
     @Option(names = "--offline", description = "Ask no registry for an entry point.")
     boolean offline;
 
-    @Option(names = "--strict", description = "Fail if the image of a sidecar or init container cannot be read, instead of leaving that container unguarded. Use it in pipelines.")
+    @Option(names = "--strict", description = "Has no effect: a container that cannot be guarded is always an error.")
     boolean strict;
 
     @Option(names = "--platform", paramLabel = "linux/ARCH", description = "The nodes' platform. Default: the pod's node selector; else amd64 and arm64, which must agree.")
@@ -44,22 +44,6 @@ final class RegistryOptions {
     }
 
     ImageConfig.Source source(Map<String, String> environment) {
-        ImageConfig.Source source = registries(environment);
-        if (!strict) {
-            return source;
-        }
-        return (image, architecture) -> {
-            try {
-                return source.read(image, architecture);
-            } catch (IOException e) {
-                throw new UserError(
-                        "--strict: the entry point of image `" + image + "` cannot be read: " + e.getMessage()
-                                + ". Or give its container a command or an --entrypoint, or declare it passive");
-            }
-        };
-    }
-
-    private ImageConfig.Source registries(Map<String, String> environment) {
         if (offline) {
             return (_, _) -> {
                 throw new IOException("--offline is set");

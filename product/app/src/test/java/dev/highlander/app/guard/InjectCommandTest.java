@@ -3,7 +3,6 @@ package dev.highlander.app.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -16,11 +15,10 @@ class InjectCommandTest {
             """;
 
     @Test
-    void strictLeavesNoContainerUnguardedForAnUnreadableImage() {
-        assertThat(inject("--offline")).contains("highlander-gate").doesNotContain("GUARD_GATES");
-        assertThatThrownBy(() -> inject("--offline", "--strict")).isInstanceOf(UserError.class)
-                .hasMessageContainingAll("`sync:1`", "--entrypoint");
-        assertThat(inject("--offline", "--strict", "--entrypoint", "sync=/sync")).contains("GUARD_GATES");
+    void noContainerStaysUnguardedForAnUnreadableImage() {
+        assertThatThrownBy(() -> inject("--offline")).hasMessageContainingAll("`sync:1`", "--entrypoint", "passive");
+        assertThat(inject("--offline", "--entrypoint", "sync=/sync")).contains("GUARD_GATES")
+                .isEqualTo(inject("--offline", "--strict", "--entrypoint", "sync=/sync"));
     }
 
     private static String inject(String... options) {

@@ -27,7 +27,6 @@ final class Entrypoints {
     private final Map<String, List<String>> byKey = new HashMap<>();
     private final List<String> general = new ArrayList<>();
     private final Map<String, ImageConfig> read = new HashMap<>();
-    private final Map<String, IOException> unreadable = new HashMap<>();
     private final InjectOptions options;
     private final ImageConfig.Source registries;
     private final boolean pinned;
@@ -85,44 +84,40 @@ final class Entrypoints {
         Optional<List<String>> words = given(object, main).or(() -> Optional.of(general).filter(all -> !all.isEmpty()));
         if (words.isPresent()) {
             main.setCommand(words.get());
-            return;
-        }
-        String image = Objects.requireNonNullElse(main.getImage(), "");
-        String problem = ManifestObject.field(object.template()) + ".spec.containers["
-                + pod.getContainers().indexOf(main) + "].command: found nothing, and ";
-        try {
-            ImageConfig config = read(image, pod);
-            if (!config.hasProgram(main)) {
-                throw object.error(problem + "image `" + image + "` has no entry point; set a command");
-            }
+        } else {
+            ImageConfig config = readProgram(object, pod, main, "");
             apply(object, main, config::applyTo);
-        } catch (IOException e) {
-            throw object.error(problem + "the entry point of image `" + image + "` cannot be read: " + e.getMessage()
-                    + ". Or give it as --entrypoint '" + main.getName() + "=[\"WORD\", \"WORD\"]'");
         }
     }
 
-    /**
-     * Sets the command of another container that has none, if its entry point is known.
-     *
-     * @return why not
-     */
-    Optional<String> completeIfKnown(ManifestObject object, PodSpec pod, Container container) {
+    /** The same for another container that is not passive. */
+    void completeOther(ManifestObject object, PodSpec pod, Container container) {
         if (container.getCommand().isEmpty()) {
             byKey(object, container).ifPresent(container::setCommand);
         }
-        if (!container.getCommand().isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            ImageConfig config = read(Objects.requireNonNullElse(container.getImage(), ""), pod);
-            if (!config.hasProgram(container)) {
-                return Optional.of("its image has no entry point");
-            }
+        if (container.getCommand().isEmpty()) {
+            ImageConfig config = readProgram(object, pod, container, ". If container " + container.getName()
+                    + " may run twice, name it in the annotation " + Annotations.PREFIX + "passive");
             apply(object, container, config::applyToSidecar);
-            return Optional.empty();
+        }
+    }
+
+    /** Fails unless the image tells what the container runs, because it could not be guarded. */
+    private ImageConfig readProgram(ManifestObject object, PodSpec pod, Container container, String otherRemedy) {
+        String image = Objects.requireNonNullElse(container.getImage(), "");
+        String field = pod.getContainers().contains(container)
+                ? "containers[" + pod.getContainers().indexOf(container)
+                : "initContainers[" + pod.getInitContainers().indexOf(container);
+        String problem = ManifestObject.field(object.template()) + ".spec." + field + "].command: found nothing, and ";
+        try {
+            ImageConfig config = read(image, pod);
+            if (!config.hasProgram(container)) {
+                throw object.error(problem + "image `" + image + "` has no entry point; set a command" + otherRemedy);
+            }
+            return config;
         } catch (IOException e) {
-            return Optional.of("image `" + container.getImage() + "` cannot be read: " + e.getMessage());
+            throw object.error(problem + "the entry point of image `" + image + "` cannot be read: " + e.getMessage()
+                    + ". Or give it as --entrypoint '" + container.getName() + "=[\"WORD\", \"WORD\"]'" + otherRemedy);
         }
     }
 
@@ -139,20 +134,12 @@ final class Entrypoints {
     private ImageConfig read(String image, PodSpec pod) throws IOException {
         Optional<String> architecture = ImageConfig.architecture(pod).or(options::architecture);
         String key = image + " " + architecture.orElse("");
-        IOException failure = unreadable.get(key);
-        if (failure != null) {
-            throw failure;
-        }
-        try {
-            ImageConfig config = read.containsKey(key)
-                    ? Objects.requireNonNull(read.get(key))
-                    : registries.read(image, architecture);
+        ImageConfig config = read.get(key);
+        if (config == null) {
+            config = registries.read(image, architecture);
             read.put(key, config);
-            return config;
-        } catch (IOException e) {
-            unreadable.put(key, e);
-            throw e;
         }
+        return config;
     }
 
     private Optional<List<String>> given(ManifestObject object, Container main) {

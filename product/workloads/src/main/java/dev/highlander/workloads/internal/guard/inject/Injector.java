@@ -278,13 +278,8 @@ public final class Injector {
         Set<String> passive = target.annotations.passive();
         for (Container container : PodContainers.all(target.pod).toList()) {
             String name = container.getName();
-            if (passive.contains(name) || name.equals(target.main.getName())) {
-                continue;
-            }
-            Optional<String> problem = entrypoints.completeIfKnown(target.object, target.pod, container);
-            if (problem.isPresent()) {
-                warn.accept("container " + name + ": " + problem.get()
-                        + ". Or give it as --entrypoint '" + name + "=[\"WORD\", \"WORD\"]'");
+            if (!passive.contains(name) && !name.equals(target.main.getName())) {
+                entrypoints.completeOther(target.object, target.pod, container);
             }
         }
     }

@@ -14,7 +14,7 @@ import java.util.Map;
  * What the registries have said about the images of sidecars and init containers without a command.
  *
  * @param configs by image
- * @param failures by image, why it could not be read
+ * @param failures by image, why it could not be read; only from a leader before 0.11.0, which left such a container unguarded
  */
 public record SidecarEntrypoints(Map<String, ImageConfig> configs, Map<String, String> failures) {
     /** Nothing was read. */

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <li>The answer is stored with its digest on the record that owns the guard's rights. Every pod of that version is made from it, whichever controller
  * leads, so neither a moved tag nor a registry that is down changes anything.
  * <li>If the registry fails and the image's name is unchanged, the stored answer serves the new version too. Rejected credentials refuse it instead.
- * <li>Otherwise the main container's image is asked for again. Another container stays unguarded, because a later success would restart the pods.
+ * <li>Otherwise the workload is refused, and the image is asked for again. Its container could not be guarded.
  * <li>If a pod cannot pull a digest because the registry has dropped it, the tag is read again: see {@link PrunedImages}.
  * </ol>
  */
@@ -252,7 +252,7 @@ public final class ImageConfigs {
             return waiting;
         }
         if (failure.isPresent() && (stored.isEmpty() || lookup.isUnauthorized())) {
-            return Optional.of(refuseUnreadable(image, lookup));
+            return Optional.of(refuseUnreadable(image, lookup, ""));
         }
         ImageConfig config = failure.isEmpty() ? lookup.response.resultNow() : stored.orElseThrow().config;
         boolean written = store(rendering, MAIN, new Main(image, templateOf(rendering), config));
@@ -268,9 +268,9 @@ public final class ImageConfigs {
                 .requeue(Plan.SOON);
     }
 
-    private static Plan refuseUnreadable(String image, Lookup lookup) {
+    private static Plan refuseUnreadable(String image, Lookup lookup, String otherRemedy) {
         String message = "the entry point of " + image + " cannot be read: " + lookup.failure().orElse("")
-                + "; or set `command`";
+                + "; or set `command`" + otherRemedy;
         Duration delay = lookup.response.isDone() ? Plan.RESYNC : Plan.SOON;
         return Plan.of(Phase.Refused, Reason.ImageUnreadable, message).requeue(delay);
     }
@@ -293,8 +293,11 @@ public final class ImageConfigs {
         rendering.guarding().images().forEach(image -> byImage.put(image, lookUp(rendering, image, false)));
         boolean done = byImage.values().stream().allMatch(lookup -> lookup.response.isDone());
         for (Map.Entry<String, Lookup> each : byImage.entrySet()) {
-            if (each.getValue().isUnauthorized() && earlier.configs().containsKey(each.getKey())) {
-                return Optional.of(refuseUnreadable(each.getKey(), each.getValue()));
+            Lookup lookup = each.getValue();
+            if (lookup.isUnauthorized()
+                    || (lookup.failure().isPresent() && !earlier.configs().containsKey(each.getKey()))) {
+                return Optional
+                        .of(refuseUnreadable(each.getKey(), lookup, ", or name its container in `guard.passive`"));
             }
         }
         if (done) {
@@ -307,27 +310,24 @@ public final class ImageConfigs {
     /** The results of finished lookups. An image whose lookup has failed keeps its earlier entry point. */
     private static SidecarEntrypoints collectEntrypoints(Map<String, Lookup> byImage, SidecarEntrypoints earlier) {
         Map<String, ImageConfig> configs = new HashMap<>();
-        Map<String, String> failures = new HashMap<>();
         byImage.forEach((image, lookup) -> {
             Optional<String> failure = lookup.failure();
             if (failure.isEmpty()) {
                 configs.put(image, lookup.response.resultNow());
-            } else if (earlier.configs().containsKey(image)) {
-                configs.put(image, earlier.configs().get(image));
+            } else {
+                configs.put(image, requireNonNull(earlier.configs().get(image)));
                 log.warn("an image keeps its digest, because its registry cannot be asked image={} error=\"{}\"", image,
                         failure.get());
-            } else {
-                failures.put(image, failure.get());
             }
         });
-        return new SidecarEntrypoints(configs, failures);
+        return new SidecarEntrypoints(configs, Map.of());
     }
 
     private Lookup lookUp(Rendering rendering, String image, boolean main) {
         Map<String, Lookup> byImage = lookups.computeIfAbsent(rendering.workload().key(), _ -> new HashMap<>());
         byImage.values().removeIf(lookup -> !lookup.template.equals(templateOf(rendering)));
         Lookup last = byImage.get(image);
-        if (last != null && !isDueForRetry(last, main)) {
+        if (last != null && !isDueForRetry(last)) {
             return last;
         }
         PodTemplateSpec pod = renderPlainTemplate(rendering);
@@ -346,10 +346,8 @@ public final class ImageConfigs {
         return lookup;
     }
 
-    private boolean isDueForRetry(Lookup last, boolean main) {
-        boolean retriable = main || last.isUnauthorized();
-        return retriable && last.response.state() == Future.State.FAILED
-                && time.since(last.startedAt).compareTo(RETRY) >= 0;
+    private boolean isDueForRetry(Lookup last) {
+        return last.response.state() == Future.State.FAILED && time.since(last.startedAt).compareTo(RETRY) >= 0;
     }
 
     /** False if the record is not in the cache yet. */

@@ -113,13 +113,21 @@ class WholePodTest {
     }
 
     @Test
-    void aContainerWithoutAKnownEntryPointIsNamedAndItsPodIsNotEvictedEarly() {
-        ManifestObject web = find(
-                manifests.inject(withOthers("StatefulSet", "", "").replace("image: cron", "image: missing")), "web");
-        assertThat(coverage(web).unguardedWriters()).containsExactly("cron");
-        assertThat(web.podSpec().getTolerations()).isEmpty();
-        assertThat(String.join("\n", manifests.warnings)).contains("container cron is not guarded", "no such image",
-                "--entrypoint 'cron=");
+    void aContainerWithoutAKnownEntryPointIsAnErrorUnlessItIsPassive() {
+        String plain = withOthers("StatefulSet", "", "").replace("image: cron", "image: missing");
+        assertThatThrownBy(() -> manifests.inject(plain)).isInstanceOf(ManifestException.class)
+                .hasMessageContainingAll("].command: found nothing", "no such image", "--entrypoint 'cron=", "passive");
+
+        String sidecar = """
+                ---
+                {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
+                  template: {metadata: {annotations: {%s}}, spec: {containers: [{name: web, image: web, command: [run]}],
+                    initContainers: [{name: logs, image: missing}]}}}}
+                """;
+        assertThatThrownBy(() -> manifests.inject(sidecar.formatted("")))
+                .hasMessageContainingAll("initContainers[0].command", "`missing` cannot be read");
+        assertThat(coverage(find(manifests.inject(sidecar.formatted(Annotations.PREFIX + "passive: logs")), "web"))
+                .unguarded()).isEmpty();
     }
 
     @Test
