@@ -26,7 +26,7 @@ fullnameOverride: ""
 # -- The tenant. Its controllers elect one leader, and ignore the workloads of other tenants.
 tenant: default
 # -- The default namespace of workloads. It also holds the tenant's fence and its unlabelled custom resources, and must exist.
-#    Choose one that no team may edit, but only at the first install: changing it gives two leaders.
+#    Choose one that no team may edit, at the first install: an upgrade cannot change it.
 namespace: default
 # -- Whether custom resources without a tenant label are served in every namespace, not only in `namespace`. Enable it for at most one
 #    tenant of a cluster. It cannot be combined with several `tenants` or with `rbac.namespaces`.

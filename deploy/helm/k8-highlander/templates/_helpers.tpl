@@ -274,3 +274,40 @@ guard:
 {{- $_ := set $seen .name true }}
 {{- end }}
 {{- end }}
+
+{{/*
+Rejects an upgrade that moves a tenant to another namespace. Old and new controllers run side by side, and each would find a Lease and a fence
+of its own.
+*/}}
+{{- define "k8-highlander.checkNamespaces" -}}
+{{- $running := list }}
+{{- if .Release.IsUpgrade }}
+{{- range $kind := list "Deployment" "StatefulSet" }}
+{{- $running = concat $running (default list (lookup "apps/v1" $kind $.Release.Namespace "").items) }}
+{{- end }}
+{{- end }}
+{{- range $old := $running }}
+{{- $selector := default dict $old.spec.selector.matchLabels }}
+{{- $tenant := get $selector "highlander.plexobject.io/controls" }}
+{{- if and $tenant (eq (get $selector "app.kubernetes.io/instance") $.Release.Name) }}
+{{- $before := "" }}
+{{- range $old.spec.template.spec.volumes }}
+{{- if eq .name "config" }}{{ $before = include "k8-highlander.namespaceIn" (list $ .configMap.name) }}{{ end }}
+{{- end }}
+{{- range $group := include "k8-highlander.groups" $ | fromYamlArray }}
+{{- $after := $group.namespace }}
+{{- with $group.existingConfigMap }}{{ $after = include "k8-highlander.namespaceIn" (list $ .) }}{{ end }}
+{{- if and $before $after (ne $before $after) (or (eq $group.tenant $tenant) (eq $group.name $old.metadata.name)) }}
+{{- fail (printf "namespace is %s, but the controllers of tenant %s run with %s, and a change would give two leaders: set it to %s, or uninstall the release first" $after $tenant $before $before) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The `namespace` in the config.yaml of a ConfigMap, given as (list $ NAME); empty if there is no such file. */}}
+{{- define "k8-highlander.namespaceIn" -}}
+{{- with dig "data" "config.yaml" "" (lookup "v1" "ConfigMap" (first .).Release.Namespace (last .)) }}
+{{- default "default" (fromYaml .).namespace }}
+{{- end }}
+{{- end }}

@@ -1,4 +1,5 @@
 {{- include "k8-highlander.check" . }}
+{{- include "k8-highlander.checkNamespaces" . }}
 {{- $raft := eq (include "k8-highlander.storageType" .) "raft" }}
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
 {{- $of := dict "root" $ "group" $group }}

@@ -1,6 +1,7 @@
 package dev.highlander.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -73,6 +75,23 @@ class ChartUpgradeTest {
 
         assertThat(upgraded).contains("serviceaccounts/token", "agent.guard.highlander", "kind: FlowSchema")
                 .isEqualTo(fresh);
+    }
+
+    @Test
+    void anUpgradeFailsIfItMovesATenantToAnotherNamespace() {
+        HelmRelease release = HelmRelease.install(cluster, "moved", "moved", Map.of("tenant", "shop"));
+        try {
+            assertThatThrownBy(() -> release.upgrade(Map.of("namespace", "moved")))
+                    .hasMessageContainingAll("namespace is moved", "tenant shop run with default", "uninstall");
+            assertThatThrownBy(() -> release.upgrade(Map.of("tenants[0].name", "shop")))
+                    .hasMessageContaining("namespace is shop");
+
+            release.upgrade(Map.of("tenants[0].name", "shop", "tenants[0].namespace", "default", "tenants[1].name",
+                    "moved"));
+            assertThat(release.manifestText()).contains("namespace: \"moved\"");
+        } finally {
+            release.uninstall();
+        }
     }
 
     private static String freshManifest(Map<String, String> values) {
