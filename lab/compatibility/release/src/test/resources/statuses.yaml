@@ -30,7 +30,7 @@ reasons:
     BackOff: ["a failed process waits up to five minutes for its next pod", "read `highlander logs NAME --previous`"]
     ClaimNotMounted: ["the process runtime may not mount, so a program runs without its volume at the mount path", "make the program use the variable that the message names, or allow mounts"]
     ClaimReplaced: ["a claim that was never bound is replaced by one with the new storage class or size"]
-    ClockSkew: ["the leader's clock is behind the API server's, so no cron run starts until it has caught up", "set the clock, or `highlander step-down`"]
+    ClockSkew: ["the leader's clock is behind the last scheduled time, so the schedule waits until it has caught up", "wait, or [correct the clock or the schedule](../controller/workloads.md#time-zones-and-clocks)"]
     CommandPid: ["a condition of a host process's pod, whose message is the PID of its command", "`highlander describe NAME` shows it"]
     ConfigChanged: ["a process is replaced because its ConfigMap has changed"]
     ConfigMapUnreadable: ["`restartOnChange` cannot read a ConfigMap", "grant the [permission](../controller/workloads.md#restarting-when-a-configmap-changes)"]
@@ -122,7 +122,6 @@ events:
   rows:
     AnnotationIgnored: ["Warning: an annotation for [Reloader](../controller/workloads.md#restarting-when-a-configmap-changes) does not do here what it does there", "change it as the message says"]
     AttemptFailed: ["Warning: a start of the program has failed, with its [cause](../controller/runs.md#outcomes)", "read `highlander logs NAME --previous`"]
-    ClockSkew: ["Warning: a clock that was ahead had moved a cron schedule, which goes back to the present", "check the times that ran early: they may run again"]
     Completed: ["a cron run's main container has succeeded, and its sidecars are stopped"]
     ConfigurationFollowed: ["a controller has loaded its changed config file"]
     ConfigurationMatches: ["the tenant's controllers have the same config file again"]

@@ -223,23 +223,61 @@ class CronRunsTest {
     }
 
     @Test
-    void aClockThatWasAheadStopsNoScheduleAndOneThatIsBehindRepeatsNoRun() {
-        start("schedule: '* * * * *', startingDeadlineSeconds: 45");
-        cluster.skew(Duration.ofDays(1));
+    void aJobWhoseClockIsSetBackRepeatsNoTimeAndIsUnhealthyWhileItWaits() {
+        start("schedule: '* * * * *', successfulJobsHistoryLimit: 0");
+        for (int run = 1; run <= 3; run++) {
+            cluster.pass(MINUTE);
+            complete(run);
+        }
+
+        cluster.setClockBack(Duration.ofMinutes(3));
+        for (int minute = 0; minute < 3; minute++) {
+            cluster.until("it waits", () -> cluster.reason("c").equals("ClockSkew"));
+            assertThat(cluster.status("c").healthy()).isFalse();
+            cluster.pass(MINUTE);
+        }
+        cluster.until("it is healthy", () -> cluster.status("c").healthy());
+        cluster.pass(MINUTE);
+        complete(4);
+
+        assertThat(runs()).map(CronRunsTest::scheduledTime).containsExactly("2027-03-01T12:01:00Z",
+                "2027-03-01T12:02:00Z", "2027-03-01T12:03:00Z", "2027-03-01T12:04:00Z");
+    }
+
+    @Test
+    void afterAClockThatWasFarAheadAResumptionGoesOnFromThePresent() {
+        String spec = "schedule: '* * * * *', startingDeadlineSeconds: 45";
+        start(spec);
+        cluster.pass(Duration.ofDays(1));
         complete(1);
-        cluster.skew(Duration.ZERO);
-        cluster.until("it warns",
-                () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ClockSkew")));
+        cluster.setClockBack(Duration.ofDays(1));
+        awaitError("suspend and resume the job");
+
+        write(spec + ", suspend: true");
+        cluster.until("it is suspended", () -> cluster.history("cronjob").schedule().expression().isEmpty());
+        write(spec);
+        cluster.until("it is resumed", () -> !cluster.history("cronjob").schedule().expression().isEmpty());
         cluster.pass(MINUTE);
         complete(2);
 
-        cluster.skew(Duration.ofHours(-1));
-        cluster.until("it blames its own clock", () -> cluster.reason("c").equals("ClockSkew"));
-        cluster.skew(Duration.ZERO);
-        cluster.pass(MINUTE);
-        complete(3);
         assertThat(runs()).map(CronRunsTest::scheduledTime).containsExactly("2027-03-02T12:00:00Z",
-                "2027-03-01T12:01:00Z", "2027-03-01T12:02:00Z");
+                "2027-03-01T12:01:00Z");
+    }
+
+    @Test
+    void neitherARetrysPauseNorItsDeadlineGrowsWhenTheClockIsSetBack() {
+        start("schedule: '1 12 * * *', retryDelay: 10m, activeDeadlineSeconds: 900");
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(running(), 3);
+        awaitError("the next starts at");
+        cluster.idle();
+
+        cluster.setClockBack(Duration.ofMinutes(30));
+        cluster.pass(Duration.ofMinutes(10));
+
+        String retry = running().getMetadata().getOwnerReferences().getFirst().getName();
+        assertThat(cluster.client.batch().v1().jobs().inNamespace("default").withName(retry).require().getSpec()
+                .getActiveDeadlineSeconds()).isBetween(200L, 300L);
     }
 
     @Test

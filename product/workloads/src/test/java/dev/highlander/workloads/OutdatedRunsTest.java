@@ -25,6 +25,7 @@ class OutdatedRunsTest {
 
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();
+    private String guard = "";
 
     OutdatedRunsTest() throws InterruptedException {}
 
@@ -42,6 +43,26 @@ class OutdatedRunsTest {
         cluster.kubelet.exit(cluster.kubelet.running("c").getFirst(), 0);
         cluster.until("it is recorded", () -> results().equals(List.of(RunResult.Succeeded)));
         assertThat(cluster.history("runs.").runs().getFirst().attempts()).hasSize(1);
+    }
+
+    @Test
+    void aGuardedRunLosesNoAttemptIfItsJobCountsTheDeletedPodBeforeItIsWithdrawn() {
+        guard = ", command: [run], guard: {}";
+        startRun("missing");
+        cluster.until("it says why", () -> cluster.status("c").lastError().contains("ErrImagePull"));
+        cluster.kubelet.silent(true);
+        cluster.failing = request -> request.method().equals("PATCH") && request.rawPath().contains("/jobs/");
+        deploy("app");
+        cluster.until("the Job has counted its pod",
+                () -> Integer.valueOf(1).equals(cluster.all(Job.class).getFirst().getStatus().getFailed()));
+        cluster.failing = _ -> false;
+        cluster.until("it is withdrawn", () -> cluster.all(Job.class).getFirst().getSpec().getSuspend());
+
+        cluster.kubelet.silent(false);
+
+        cluster.until("it runs or has failed",
+                () -> !cluster.kubelet.started("c").isEmpty() || results().contains(RunResult.Failed));
+        assertThat(cluster.kubelet.started("c")).hasSize(1);
     }
 
     @Test
@@ -130,7 +151,7 @@ class OutdatedRunsTest {
 
     private void write(String image) {
         cluster.apply(WorkloadKind.CRON_JOB, "c",
-                "args: [c], timeZone: UTC, schedule: '1 12 * * *', backoffLimit: 0, image: " + image);
+                "args: [c], timeZone: UTC, schedule: '1 12 * * *', backoffLimit: 0, image: " + image + guard);
     }
 
     private void awaitImage(String image) {

@@ -80,11 +80,15 @@ final class WorkloadCluster implements AutoCloseable {
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     final InstantSource clock = () -> requireNonNull(now.get());
     private volatile Duration skew = Duration.ZERO;
+    /** Guarded by {@link #now}. */
+    private Duration setBack = Duration.ZERO;
     private final SystemTime realTime = new SystemTime("test-time");
     final TimeSource time = new TimeSource() {
         @Override
         public long nanos() {
-            return realTime.nanos() + Duration.between(START, clock.instant()).toNanos();
+            synchronized (now) {
+                return realTime.nanos() + Duration.between(START, clock.instant()).plus(setBack).toNanos();
+            }
         }
 
         @Override
@@ -229,6 +233,15 @@ final class WorkloadCluster implements AutoCloseable {
     void skew(Duration offset) {
         skew = offset;
         // Timers follow the monotonic clock, which this does not move.
+        leader().recheck(_ -> true);
+    }
+
+    /** Sets the time of day back for the API server and all controllers. The monotonic clock goes on. */
+    void setClockBack(Duration step) {
+        synchronized (now) {
+            now.updateAndGet(before -> before.minus(step));
+            setBack = setBack.plus(step);
+        }
         leader().recheck(_ -> true);
     }
 

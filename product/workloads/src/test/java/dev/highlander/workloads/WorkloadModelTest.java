@@ -148,6 +148,7 @@ class WorkloadModelTest {
                 cluster.skew(Duration.ofDays(1));
                 cluster.idle();
                 cluster.skew(Duration.ZERO);
+                cluster.pass(Duration.ofDays(1));
                 // Only a schedule that goes on brings these back.
                 entries.stream().filter(entry -> entry.kind == WorkloadKind.CRON_JOB)
                         .forEach(entry -> cluster.kubelet.running(entry.program)

@@ -103,8 +103,8 @@ final class AgentParts implements AutoCloseable {
                 home(), this::changed);
         RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock,
                 this::changed);
-        this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
-                reports, volumes,
+        this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, time, epochs, starter,
+                keeper, reports, volumes,
                 this::byUid, pressure::objection, held, drained.read(),
                 Reboots.attemptsBefore(MachineFacts.bootId(), options.directory().resolve("boot"), runtime));
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();

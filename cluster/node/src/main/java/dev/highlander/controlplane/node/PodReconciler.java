@@ -14,9 +14,11 @@ import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.Reconciler;
+import dev.highlander.reconcile.internal.Deadlines;
 import dev.highlander.reconcile.internal.SharedAgent;
 import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Container;
@@ -61,6 +63,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final String address;
     private final HostPorts hostPorts;
     private final InstantSource clock;
+    private final TimeSource time;
     private final EpochFence epochs;
     private final ContainerStarter starter;
     private final RunningContainers keeper;
@@ -73,8 +76,8 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final Set<Attempt> beforeReboot;
     private final Map<PodUid, PodState> works = new ConcurrentHashMap<>();
 
-    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, EpochFence epochs,
-            ContainerStarter starter,
+    PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, TimeSource time,
+            EpochFence epochs, ContainerStarter starter,
             RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
             Function<Pod, Optional<Refusal>> pressure, Predicate<Pod> held, Set<Attempt> excused,
             Set<Attempt> beforeReboot) {
@@ -82,6 +85,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.address = address;
         this.hostPorts = hostPorts;
         this.clock = clock;
+        this.time = time;
         this.epochs = epochs;
         this.starter = starter;
         this.keeper = keeper;
@@ -101,7 +105,11 @@ final class PodReconciler implements Reconciler<PodUid> {
 
     /** Returns a pod's in-memory state. */
     PodState work(PodUid uid) {
-        return works.computeIfAbsent(uid, _ -> new PodState());
+        return works.computeIfAbsent(uid, _ -> {
+            PodState work = new PodState();
+            work.deadlines = Deadlines.monotonic(time);
+            return work;
+        });
     }
 
     /** Stops all probes, leaving the containers running. */
@@ -280,7 +288,8 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                UnsupportedFeatures.of(pod, runtime, work), interrupted(containers), clock.instant(), beforeReboot);
+                UnsupportedFeatures.of(pod, runtime, work), interrupted(containers), clock.instant(), beforeReboot,
+                work.deadlines);
     }
 
     /** The current and previous attempts that a shutdown has stopped, through this agent or directly. */

@@ -6,6 +6,7 @@ import dev.highlander.controlplane.node.plan.Refusal;
 import dev.highlander.controlplane.node.probe.ContainerProbes;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Limits;
+import dev.highlander.reconcile.internal.Deadlines;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * fields marked "any thread".
  */
 final class PodState {
+    /** The ends of the pod's waits. */
+    Deadlines deadlines = Deadlines.WALL_CLOCK;
     /** Why containers could not start, by name. */
     final Map<String, Obstacle> obstacles = new HashMap<>();
     /** Probes of running containers, by name. */

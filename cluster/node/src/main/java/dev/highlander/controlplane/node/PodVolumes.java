@@ -68,7 +68,7 @@ final class PodVolumes implements AutoCloseable {
             return Optional.empty();
         }
         Obstacle before = work.preparation;
-        if (before != null && clock.instant().isBefore(before.until()) && !work.stale) {
+        if (before != null && clock.instant().isBefore(before.end(work.deadlines, clock.instant())) && !work.stale) {
             return Optional.of(before);
         }
         if (work.volumes != null && !work.stale && !needsRefresh(uid, pod, work)) {

@@ -285,7 +285,7 @@ class StartAndGiveBackTest {
         ClientReferences references = new ClientReferences(client, _ -> {});
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, health,
                 clock, "127.0.0.1", Map.of());
-        return new PodReconciler(runtime, "127.0.0.1", new HostPorts(List.of("127.0.0.1"), time), clock,
+        return new PodReconciler(runtime, "127.0.0.1", new HostPorts(List.of("127.0.0.1"), time), clock, time,
                 new EpochFence(directory.resolve("epochs")),
                 new ContainerStarter(runtime, references, PodNetwork.NONE, volumes, reports, health, hooks, clock, "/",
                         _ -> {}),

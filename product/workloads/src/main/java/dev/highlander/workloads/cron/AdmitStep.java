@@ -43,7 +43,7 @@ final class AdmitStep {
             return null;
         }
         Run next = Collections.min(waiting, Comparator.comparing(Run::isBackfill).thenComparing(Run::runStartedAt));
-        return new CronAction.Admit(RetryDelayRules.withRemainingTime(next, state.now()));
+        return new CronAction.Admit(RetryDelayRules.withRemainingTime(state, next));
     }
 
     /** The Jobs whose turn it may be. A run that is between two attempts is still active, so others wait for it. */
@@ -52,7 +52,7 @@ final class AdmitStep {
         if (!state.policy().allowsOverlap() && waiting.stream().anyMatch(Run::isBetweenAttempts)) {
             waiting.removeIf(run -> !run.isBetweenAttempts());
         }
-        waiting.removeIf(run -> state.now().isBefore(RetryDelayRules.admissionTime(run)));
+        waiting.removeIf(run -> state.now().isBefore(RetryDelayRules.admissionTime(state, run)));
         return waiting;
     }
 }

@@ -107,7 +107,8 @@ final class BacklogRules {
     /** Creates the Job of the next time, or gives up those that are past their deadline. */
     static @Nullable CronAction start(CronState state) {
         Owed next = Backlogs.next(state.backlog()).orElse(null);
-        if (next == null || state.suspended()) {
+        // A clock that was ahead may have owed times that have yet to come.
+        if (next == null || state.suspended() || (next.catchUp() && Instant.parse(next.first()).isAfter(state.now()))) {
             return null;
         }
         String tooLate = ScheduledTimes.pastDeadline(state, Instant.parse(next.first()));

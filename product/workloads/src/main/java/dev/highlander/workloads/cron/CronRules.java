@@ -19,6 +19,11 @@ public final class CronRules {
     /** How far the clocks of leaders and the API server may differ before one counts as wrong. */
     public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
+    /** How far the clocks of two healthy leaders differ at most. */
+    static final Duration USUAL_CLOCK_SKEW = Duration.ofSeconds(5);
+    /** A schedule that is further ahead than this goes back to the present when it is resumed. */
+    public static final Duration LONGEST_CLOCK_WAIT = Duration.ofHours(1);
+
     /** A step gets its turn only when those above it have nothing to do. */
     private static final List<Rule> STEPS = List.of(
             // First, so that a time is recorded before its Job can start or be deleted.

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.reconcile.internal.Deadlines;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.custom.Backlog;
@@ -41,9 +42,10 @@ import org.jspecify.annotations.Nullable;
  * @param interrupted uids of Jobs whose pod exited with 0 because it was told to stop, beyond those whose attempts show that
  * @param defaultZone the time zone of a schedule that names none
  * @param blockedPods uids of pods of which only an event tells that they cannot start, as after a failed mount
+ * @param deadlines the ends of its waits
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
-        Instant now, ZoneId defaultZone, Set<String> blockedPods) {
+        Instant now, ZoneId defaultZone, Set<String> blockedPods, Deadlines deadlines) {
     private static final ParseCache<Map.Entry<String, ZoneId>, WallClockSchedule> SCHEDULES = new ParseCache<>(256,
             inZone -> new WallClockSchedule(inZone.getKey(), inZone.getValue()));
 
@@ -53,7 +55,13 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         pods = IndexedPods.of(pods);
     }
 
-    /** Without knowledge of events. */
+    /** For a clock that is never set back. */
+    public CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
+            Instant now, ZoneId defaultZone, Set<String> blockedPods) {
+        this(cron, runs, pods, history, interrupted, now, defaultZone, blockedPods, Deadlines.WALL_CLOCK);
+    }
+
+    /** The same without knowledge of events. */
     public CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
             Instant now, ZoneId defaultZone) {
         this(cron, runs, pods, history, interrupted, now, defaultZone, Set.of());
@@ -78,6 +86,31 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         }
         List<Instant> due = due();
         return parse(history.schedule()).next(due.isEmpty() ? cursor() : due.getLast()).map(this::startOf);
+    }
+
+    /** The same state with the leader's memory of its waits. */
+    public CronState with(Deadlines known) {
+        return new CronState(cron, runs, pods, history, interrupted, now, defaultZone, blockedPods, known);
+    }
+
+    /** If the clock has been set back over a scheduled time, the instant up to which no time starts again. */
+    public Optional<Instant> awaitedTime() {
+        if (history.schedule().expression().isEmpty() || !cursor().isAfter(now.plus(CronRules.USUAL_CLOCK_SKEW))) {
+            return Optional.empty();
+        }
+        Instant next = parse(history.schedule()).next(now).orElse(Instant.MAX);
+        return next.isAfter(cursor()) ? Optional.empty() : Optional.of(cursor());
+    }
+
+    /** When the pause of a run's {@code retryDelay} ends. Asking also starts the countdown of its deadline, so this is for every unfinished run. */
+    public Optional<Instant> endOfPause(Run run) {
+        Instant end = RetryDelayRules.admissionTime(this, run);
+        return run.isBetweenAttempts() ? Optional.of(end) : Optional.empty();
+    }
+
+    /** When a wait ends, also if the clock has been set back since it began. */
+    Instant deadline(Instant recorded, Duration length) {
+        return deadlines.corrected(recorded, length, now);
     }
 
     /** By how much {@code jitter} delays each scheduled run. */

@@ -51,10 +51,11 @@ final class OutdatedJobs {
             if (isReplaceable(state, run)) {
                 replaceable.add(run);
             } else if (withdrawnAt != null) {
-                moreWillFollow |= state.now().isBefore(withdrawnAt.plus(COMMON_WARNING));
+                moreWillFollow |= state.now()
+                        .isBefore(state.deadline(withdrawnAt.plus(COMMON_WARNING), COMMON_WARNING));
             } else if (mustWithdraw(state, run)) {
                 return new CronAction.Withdraw(run.job(), activePods(state, run).stream().map(PodFacts::pod).toList(),
-                        endedAttempts(run));
+                        endedAttempts(state, run));
             }
         }
         return replaceable.isEmpty() ? null : replace(state, replaceable, moreWillFollow);
@@ -104,11 +105,25 @@ final class OutdatedJobs {
         return !pod.lastError().isEmpty() || state.blockedPods().contains(pod.pod().getMetadata().getUid());
     }
 
-    /** Leaves out the attempt of a pod whose node has yet to report. */
-    private static int endedAttempts(Run run) {
-        RunOutcome outcome = run.outcome();
-        List<Attempt> ended = outcome.attempts().stream().filter(attempt -> attempt.result().hasEnded()).toList();
-        return new RunOutcome(run, ended).ownAttemptCount();
+    /**
+     * Leaves out the attempt of a pod whose node has yet to report. A guarded Job counts such a pod as failed as soon as it is deleted, so the pod
+     * carries the count from before.
+     */
+    private static int endedAttempts(CronState state, Run run) {
+        List<Attempt> ended = run.outcome().attempts().stream().filter(attempt -> attempt.result().hasEnded()).toList();
+        int attempts = new RunOutcome(run, ended).ownAttemptCount();
+        List<PodFacts> unconfirmed = state.podsOf(run).stream()
+                .filter(pod -> UnstartedPods.isDeletedAsOutdated(pod.pod()) && !StartClaim.isWithdrawn(pod.pod())
+                        && !UnstartedPods.of(run.job()).contains(pod.pod().getMetadata().getUid()))
+                .toList();
+        if (unconfirmed.isEmpty()) {
+            return attempts;
+        }
+        int before = 0;
+        for (PodFacts pod : unconfirmed) {
+            before = Math.max(before, RunState.parseCount(pod.annotation(UnstartedPods.OUTDATED)));
+        }
+        return Math.max(before, attempts - unconfirmed.size());
     }
 
     /** A scheduled run that never started counts as a late time, so that a corrected spec starts no flood. */
@@ -195,7 +210,8 @@ final class OutdatedJobs {
         }
         // A Job of an earlier version has no digest. It is left alone while its pod may just be starting.
         Duration timeout = run.annotation(Marks.TEMPLATE).isEmpty() ? ScheduledTimes.CATCH_UP : STUCK;
-        return state.now().isAfter(run.startedAt().plus(timeout)) && !state.isRunningOrDone(run);
+        return state.now().isAfter(state.deadline(run.startedAt().plus(timeout), timeout))
+                && !state.isRunningOrDone(run);
     }
 
     /**

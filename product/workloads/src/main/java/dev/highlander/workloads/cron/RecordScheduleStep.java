@@ -2,6 +2,7 @@ package dev.highlander.workloads.cron;
 
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.report.Timestamps;
 import java.time.Instant;
@@ -47,6 +48,10 @@ final class RecordScheduleStep {
         if (state.followsSchedule()) {
             return null;
         }
+        if (isResumedFarAhead(state)) {
+            return new CronAction.Save(state.history().with(Backlogs.upTo(state.backlog(), state.now()))
+                    .with(ScheduledTimes.moved(state.wantedSchedule(), state.now(), "")));
+        }
         Instant cursor = state.history().schedule().cursor().isEmpty() ? firstCursor(state) : cursorAfterEdit(state);
         RunHistory edited = state.history().with(ScheduledTimes.moved(state.wantedSchedule(), cursor, ""));
         List<Instant> dropped = state.due().stream().filter(time -> !time.isAfter(cursor)).toList();
@@ -55,6 +60,12 @@ final class RecordScheduleStep {
         }
         String why = state.suspended() ? ScheduledTimes.SUSPENDED : "the schedule changed before the run could start";
         return ScheduledTimes.miss(edited, cursor, dropped, why);
+    }
+
+    /** Only this takes a cursor back. It is the way out after a clock that was far ahead, and the status says that times may then run again. */
+    private static boolean isResumedFarAhead(CronState state) {
+        return state.history().schedule().expression().isEmpty()
+                && state.cursor().isAfter(state.now().plus(CronRules.LONGEST_CLOCK_WAIT)) && !state.suspended();
     }
 
     /** Continues where Kubernetes, or a record that was lost, left off. */

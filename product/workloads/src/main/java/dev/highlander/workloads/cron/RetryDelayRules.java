@@ -49,13 +49,25 @@ final class RetryDelayRules {
         return deadline != null && deadline.isBefore(notBefore) ? deadline : notBefore;
     }
 
+    /** The same if the clock may have been set back. */
+    static Instant admissionTime(CronState state, Run run) {
+        DelayedRetries retries = DelayedRetries.of(run.job());
+        Instant notBefore = run.state().notBefore();
+        Instant deadline = deadline(state, run);
+        if (retries == null || notBefore == null) {
+            return admissionTime(run);
+        }
+        Instant end = state.deadline(notBefore, Duration.ofSeconds(retries.delaySeconds()));
+        return deadline != null && deadline.isBefore(end) ? deadline : end;
+    }
+
     /** The Job to admit, with the time that its run has left. With none left it gets no pod, and times out. */
-    static Job withRemainingTime(Run run, Instant now) {
-        Instant deadline = deadline(run);
+    static Job withRemainingTime(CronState state, Run run) {
+        Instant deadline = deadline(state, run);
         if (deadline == null) {
             return run.job();
         }
-        long seconds = Math.ceilDiv(Duration.between(now, deadline).toMillis(), 1000);
+        long seconds = Math.ceilDiv(Duration.between(state.now(), deadline).toMillis(), 1000);
         return new JobBuilder(run.job()).editSpec().withActiveDeadlineSeconds(Math.max(1, seconds))
                 .withParallelism(seconds > 0 ? 1 : 0).endSpec().build();
     }
@@ -68,6 +80,17 @@ final class RetryDelayRules {
                 + (attempts.isEmpty() ? "" : ": " + attempts.getLast().message())
                 + (time.equals(deadline(run)) ? "; the run times out at " : "; the next starts at ")
                 + time.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** The countdown already runs during the first Job, because the clock may be set back then. */
+    private static @Nullable Instant deadline(CronState state, Run run) {
+        DelayedRetries retries = DelayedRetries.of(run.job());
+        if (retries == null || retries.deadlineSeconds() == 0) {
+            return null;
+        }
+        Duration length = Duration.ofSeconds(retries.deadlineSeconds());
+        Instant end = state.deadline(run.runStartedAt().plus(length), length);
+        return run.isRetry() ? end : null;
     }
 
     /** Null for a run's first Job, which has the whole deadline in its spec. */

@@ -33,13 +33,13 @@ final class ScheduledTimes {
         return state.isLate(time, CATCH_UP) ? "it could not start before the next time" : null;
     }
 
-    /** The latest time for which the leader has created a Job. A premature Job counts only when its time has come. */
+    /** The latest time for which the leader has created a Job. One that is premature or admitted counts only when its time has come. */
     static @Nullable Instant lastWithJob(CronState state) {
         Instant last = null;
         for (Run run : state.runs()) {
             Instant time = run.scheduledTime();
             if (time == null || run.isBackfill() || run.isFromResumedCronJob()
-                    || (run.isPremature() && time.isAfter(state.now()))) {
+                    || ((run.isPremature() || !run.held()) && time.isAfter(state.now()))) {
                 continue;
             }
             if (last == null || time.isAfter(last)) {

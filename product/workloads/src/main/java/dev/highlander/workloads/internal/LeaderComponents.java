@@ -141,7 +141,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         context.listener),
                 Map.of(WorkloadKind.CRON_JOB,
                         new CronSupervisor(leader, context.cache, context.records, runs, context.runs, context.listener,
-                                context.clock),
+                                context.clock, context.time),
                         WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT,
                         new PersistentSupervisor(leader)));
     }

@@ -43,17 +43,9 @@ record FailureStreak(int failures, Instant last) {
         return count == 0 ? NONE : new FailureStreak(count, latest);
     }
 
-    /**
-     * Returns the remaining backoff. It is capped at the full delay, because the failure time comes from a node's
-     * clock, which may be ahead.
-     */
-    Duration left(Instant now) {
-        if (failures == 0) {
-            return Duration.ZERO;
-        }
-        Duration pause = PAUSES.delay(failures, 0);
-        Duration left = pause.minus(Duration.between(last, now));
-        return left.isNegative() ? Duration.ZERO : left.compareTo(pause) > 0 ? pause : left;
+    /** The backoff, which counts from {@link #last}. */
+    Duration pause() {
+        return failures == 0 ? Duration.ZERO : PAUSES.delay(failures, 0);
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.highlander.reconcile.Expectations;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.internal.Deadlines;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.select.LabelQuery;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -24,6 +25,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,16 +57,18 @@ public final class JobController implements ControlLoop {
     private final Pace pace;
     private final RunProgress progress;
     private final Instant startedAt;
+    private final long startedAtNanos;
     /** The in-memory state of unfinished Jobs. */
     private final ConcurrentHashMap<NamespacedName, Remembered> memories = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
 
-    private record Remembered(String uid, JobMemory memory) {}
+    private record Remembered(String uid, JobMemory memory, Deadlines deadlines) {}
 
     /** Creates the controller without starting it. */
     public JobController(ClusterView view) {
         this.view = view;
         this.startedAt = view.clock().instant();
+        this.startedAtNanos = view.time().nanos();
         this.jobs = view.all(Job.class);
         this.events = view.events("job-controller");
         this.requests = new ApiRequests(view.client());
@@ -115,7 +119,7 @@ public final class JobController implements ControlLoop {
             return AWAIT_EVENTS;
         }
         if (isCreatedSuspended(job) && !memories.containsKey(name)) {
-            remember(name, job, JobMemory.NONE);
+            remember(name, recall(name, job), JobMemory.NONE);
             return Outcome.again(RESUME_WINDOW);
         }
         Duration rest = pace.rest(name);
@@ -128,10 +132,11 @@ public final class JobController implements ControlLoop {
 
     private Outcome turn(NamespacedName name, Job job) throws InterruptedException {
         List<Pod> own = claims.claim(job, selector(job), view.candidates(Pod.class, job));
-        JobMemory memory = memory(name, job);
-        JobSnapshot snapshot = new JobSnapshot(job, own, memory, view.clock().instant());
+        Remembered known = recall(name, job);
+        JobMemory memory = known.memory;
+        JobSnapshot snapshot = new JobSnapshot(job, own, memory, view.clock().instant(), known.deadlines);
         if (awaitsNodes(snapshot)) {
-            return Outcome.again(Duration.between(snapshot.now(), startedAt.plus(NODE_REPORTS)));
+            return Outcome.again(Duration.between(snapshot.now(), endOfNodeReports(snapshot.now())));
         }
         JobPlan plan = JobPlan.of(snapshot);
         KubernetesClientException refusal = changePods(snapshot, plan.podChanges());
@@ -142,14 +147,14 @@ public final class JobController implements ControlLoop {
         SlowStart.together(released.size(), number -> finalizer.remove(released.get(number).pod()));
         // Remember this before the status write, whose outcome may be unknown.
         memory = memory.released(snapshot, plan);
-        remember(name, job, memory);
+        remember(name, known, memory);
         Duration delay = refusal == null && released.isEmpty() ? progress.delay(job, plan.status()) : Duration.ZERO;
         if (delay.isPositive()) {
             return Outcome.again(plan.again() == null || delay.compareTo(plan.again()) < 0 ? delay : plan.again());
         }
         report(name, snapshot, plan.status());
         progress.forget(name);
-        remember(name, job, memory.reported(snapshot));
+        remember(name, known, memory.reported(snapshot));
         if (refusal != null && !PodWriter.isLeaving(refusal)) {
             // Retried with backoff.
             throw refusal;
@@ -162,9 +167,15 @@ public final class JobController implements ControlLoop {
     private boolean awaitsNodes(JobSnapshot snapshot) {
         Duration left = JobOutcome.timeLeft(snapshot);
         return left != null && !left.isPositive() && !snapshot.active().isEmpty()
-                && snapshot.now().isBefore(startedAt.plus(NODE_REPORTS))
+                && snapshot.now().isBefore(endOfNodeReports(snapshot.now()))
                 && snapshot.status().getStartTime() != null
                 && Instant.parse(snapshot.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
+    }
+
+    /** By either clock, so that setting the time of day back does not prolong the wait. */
+    private Instant endOfNodeReports(Instant now) {
+        Duration left = NODE_REPORTS.minus(view.time().since(startedAtNanos));
+        return Collections.min(List.of(startedAt.plus(NODE_REPORTS), now.plus(left)));
     }
 
     /** Creates and deletes pods. Returns the API error, or null. */
@@ -207,12 +218,15 @@ public final class JobController implements ControlLoop {
     }
 
     /** Returns the Job's in-memory state. A recreated Job starts with none. */
-    private JobMemory memory(NamespacedName name, Job job) {
+    private Remembered recall(NamespacedName name, Job job) {
+        String uid = requireNonNullElse(job.getMetadata().getUid(), "");
         Remembered known = memories.get(name);
-        return known == null || !known.uid.equals(job.getMetadata().getUid()) ? JobMemory.NONE : known.memory;
+        return known != null && known.uid.equals(uid)
+                ? known
+                : new Remembered(uid, JobMemory.NONE, Deadlines.monotonic(view.time()));
     }
 
-    private void remember(NamespacedName name, Job job, JobMemory memory) {
-        memories.put(name, new Remembered(requireNonNullElse(job.getMetadata().getUid(), ""), memory));
+    private void remember(NamespacedName name, Remembered known, JobMemory memory) {
+        memories.put(name, new Remembered(known.uid, memory, known.deadlines));
     }
 }

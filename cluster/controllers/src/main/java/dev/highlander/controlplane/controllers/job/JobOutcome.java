@@ -95,7 +95,7 @@ record JobOutcome(boolean success, String reason, String message) {
                 ? null
                 : snapshot.status().getStartTime();
         Instant from = started == null ? snapshot.now() : Instant.parse(started);
-        return Duration.ofSeconds(seconds).minus(Duration.between(from, snapshot.now()));
+        return snapshot.left(from, Duration.ofSeconds(seconds));
     }
 
     private static JobOutcome failure(String reason, String message) {

@@ -3,13 +3,16 @@ package dev.highlander.controlplane.controllers.job;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.owned.Counts;
+import dev.highlander.reconcile.internal.Deadlines;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.UncountedTerminatedPods;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,10 +29,13 @@ import org.jspecify.annotations.Nullable;
  * success in an Indexed Job, its index in {@code completedIndexes}.
  */
 final class JobSnapshot {
+    private static final Duration LONGEST_WAIT = Duration.ofDays(100 * 365);
+
     private final Job job;
     private final JobSettings settings;
     private final JobStatus status;
     private final Instant now;
+    private final Deadlines deadlines;
     private final List<JobPod> pods;
     private final Set<String> recordedSuccesses;
     private final Set<String> recordedFailures;
@@ -39,17 +45,23 @@ final class JobSnapshot {
     private final Map<Integer, JobPod> awaitingSuccessors;
     private final FailureStreak streak;
 
+    /** For a clock that is never set back. */
+    JobSnapshot(Job job, Collection<Pod> pods, JobMemory memory, Instant now) {
+        this(job, pods, memory, now, Deadlines.WALL_CLOCK);
+    }
+
     /**
      * Takes a snapshot.
      *
      * @param pods all of the Job's pods
      * @param memory the state from the last reconciliation
      */
-    JobSnapshot(Job job, Collection<Pod> pods, JobMemory memory, Instant now) {
+    JobSnapshot(Job job, Collection<Pod> pods, JobMemory memory, Instant now, Deadlines deadlines) {
         this.job = job;
         this.settings = JobSettings.of(job);
         this.status = requireNonNullElse(job.getStatus(), new JobStatus());
         this.now = now;
+        this.deadlines = deadlines;
         UncountedTerminatedPods recorded = requireNonNullElse(status.getUncountedTerminatedPods(),
                 new UncountedTerminatedPods());
         this.recordedSuccesses = Set.copyOf(requireNonNullElse(recorded.getSucceeded(), List.of()));
@@ -83,6 +95,20 @@ final class JobSnapshot {
 
     Instant now() {
         return now;
+    }
+
+    /** What is left of a wait; negative once it has ended. */
+    Duration left(Instant start, Duration length) {
+        // The end of a longer wait may be beyond the range of an Instant.
+        return length.compareTo(LONGEST_WAIT) > 0
+                ? length.minus(Duration.between(start, now))
+                : Duration.between(now, deadlines.corrected(start.plus(length), length, now));
+    }
+
+    /** What is left of the pause after failures; at most all of it, because their times come from a node's clock, which may be ahead. */
+    Duration pauseLeft(FailureStreak failures) {
+        Duration pause = failures.pause();
+        return pause.isZero() ? pause : Collections.min(List.of(left(failures.last(), pause), pause));
     }
 
     boolean deleting() {

@@ -114,7 +114,7 @@ record PodChanges(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> cr
     private static PodChanges create(JobSnapshot snapshot, int missing) {
         JobSettings settings = snapshot.settings();
         if (settings.backoffLimitPerIndex() == null) {
-            Duration pause = snapshot.streak().left(snapshot.now());
+            Duration pause = snapshot.pauseLeft(snapshot.streak());
             if (pause.isPositive()) {
                 return new PodChanges(List.of(), List.of(), List.of(), pause);
             }
@@ -153,6 +153,6 @@ record PodChanges(List<JobPod> dismissed, List<JobPod> surplus, List<Integer> cr
         JobPod last = snapshot.awaitingSuccessor().get(index);
         return last == null
                 ? Duration.ZERO
-                : new FailureStreak(last.predecessors() + 1, FailureStreak.ended(last.pod())).left(snapshot.now());
+                : snapshot.pauseLeft(new FailureStreak(last.predecessors() + 1, FailureStreak.ended(last.pod())));
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.internal.Deadlines;
+import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -87,6 +89,22 @@ class JobPlanTest {
     }
 
     @Test
+    void neitherAPauseNorADeadlineGrowsWhenTheClockIsSetBack() {
+        ManualTime time = new ManualTime();
+        Deadlines deadlines = Deadlines.monotonic(time);
+        Job job = job(1, 1).editSpec().withActiveDeadlineSeconds(60L).endSpec().withNewStatus()
+                .withStartTime(NOW.toString()).endStatus().build();
+        JobMemory failed = new JobMemory(new FailureStreak(1, NOW), Set.of());
+        assertThat(JobPlan.of(new JobSnapshot(job, List.of(), failed, NOW, deadlines)).again()).hasSeconds(10);
+
+        time.advance(Duration.ofSeconds(10));
+        JobPlan later = JobPlan.of(new JobSnapshot(job, List.of(), failed, NOW.minusSeconds(240), deadlines));
+
+        assertThat(later.podChanges().created()).hasSize(1);
+        assertThat(later.again()).hasSeconds(50);
+    }
+
+    @Test
     void aPauseOutlastsThePodsThatCausedIt() {
         JobMemory memory = new JobMemory(new FailureStreak(1, NOW.minusSeconds(3)), Set.of());
         JobPlan plan = JobPlan.of(new JobSnapshot(job(1, 1).build(), List.of(), memory, NOW));
@@ -96,8 +114,8 @@ class JobPlanTest {
 
     @Test
     void theRetryDelayDoublesUpToTenMinutes() {
-        assertThat(new FailureStreak(6, NOW).left(NOW)).hasSeconds(320);
-        assertThat(new FailureStreak(7, NOW).left(NOW)).hasMinutes(10);
+        assertThat(pauseLeft(new FailureStreak(6, NOW))).hasSeconds(320);
+        assertThat(pauseLeft(new FailureStreak(7, NOW))).hasMinutes(10);
     }
 
     @Test
@@ -315,6 +333,10 @@ class JobPlanTest {
         assertThat(second.released()).hasSize(500);
         assertThat(second.status().getSucceeded()).isEqualTo(500);
         assertThat(second.status().getUncountedTerminatedPods().getSucceeded()).hasSize(100);
+    }
+
+    private static Duration pauseLeft(FailureStreak streak) {
+        return new JobSnapshot(job(1, 1).build(), List.of(), JobMemory.NONE, NOW).pauseLeft(streak);
     }
 
     private static JobPlan plan(Job job, Pod... pods) {

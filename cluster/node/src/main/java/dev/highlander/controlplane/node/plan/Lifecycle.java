@@ -239,7 +239,7 @@ final class Lifecycle {
                         ? 0
                         : CrashBackoff.nextStreak(exited);
         Duration delay = CrashBackoff.delay(streak);
-        Instant ready = exited.finishedAt().plus(delay);
+        Instant ready = endOf(exited.finishedAt(), delay);
         if (view.now().isBefore(ready)) {
             String message = "back-off " + CrashBackoff.print(delay) + " restarting failed container="
                     + container.getName()
@@ -277,14 +277,15 @@ final class Lifecycle {
 
     private void startUnlessBlocked(Container container, int number, int streak, boolean init) {
         if (view.preparation().isPresent()) {
-            wakeAt(view.preparation().get().until());
+            wakeAt(view.preparation().get().end(view.deadlines(), view.now()));
             return;
         }
         Obstacle obstacle = view.obstacles().get(container.getName());
         if (obstacle != null) {
             waiting.put(container.getName(), obstacle);
-            if (view.now().isBefore(obstacle.until())) {
-                wakeAt(obstacle.until());
+            Instant end = obstacle.end(view.deadlines(), view.now());
+            if (view.now().isBefore(end)) {
+                wakeAt(end);
                 return;
             }
         }
@@ -322,7 +323,11 @@ final class Lifecycle {
 
     private Optional<Instant> deadline() {
         Long seconds = spec.getActiveDeadlineSeconds();
-        return seconds == null ? Optional.empty() : Optional.of(view.startTime().plusSeconds(seconds));
+        return seconds == null ? Optional.empty() : Optional.of(endOf(view.startTime(), Duration.ofSeconds(seconds)));
+    }
+
+    private Instant endOf(Instant start, Duration length) {
+        return view.deadlines().corrected(start.plus(length), length, view.now());
     }
 
     private Duration grace() {

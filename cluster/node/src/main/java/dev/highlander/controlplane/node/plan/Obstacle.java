@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.node.plan;
 
+import dev.highlander.reconcile.internal.Deadlines;
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -9,4 +11,12 @@ import java.time.Instant;
  * @param message the waiting message
  * @param until when to retry
  */
-public record Obstacle(String reason, String message, Instant until) {}
+public record Obstacle(String reason, String message, Instant until) {
+    /** No obstacle asks for a longer wait. */
+    private static final Duration LONGEST = Duration.ofHours(1);
+
+    /** When to retry, also if the clock has been set back. */
+    public Instant end(Deadlines deadlines, Instant now) {
+        return deadlines.corrected(until, LONGEST, now);
+    }
+}

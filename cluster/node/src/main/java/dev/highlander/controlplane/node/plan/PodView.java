@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.plan;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.reconcile.internal.Deadlines;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
@@ -30,11 +31,13 @@ import java.util.stream.Stream;
  * @param excused the attempts that a node shutdown terminated
  * @param now the wall clock time
  * @param beforeReboot the attempts that ran before the machine's last reboot
+ * @param deadlines the ends of the pod's waits
  */
 public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
         Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,
         Instant startTime, String address, String podAddress,
-        String scheme, String lacks, Set<Attempt> excused, Instant now, Set<Attempt> beforeReboot) {
+        String scheme, String lacks, Set<Attempt> excused, Instant now, Set<Attempt> beforeReboot,
+        Deadlines deadlines) {
 
     /** The reason of a pod that a shutdown has failed. */
     static final String TERMINATED = "Terminated";
@@ -46,7 +49,7 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
             Instant startTime, String address, String podAddress, String scheme, String lacks, Set<Attempt> excused,
             Instant now) {
         this(pod, containers, health, obstacles, preparation, refusal, prepared, startTime, address, podAddress, scheme,
-                lacks, excused, now, Set.of());
+                lacks, excused, now, Set.of(), Deadlines.WALL_CLOCK);
     }
 
     /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
@@ -60,7 +63,7 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
         return interrupted || (refusal.isEmpty() && "Never".equals(policy) && wasStartingAtReboot())
                 ? new PodView(pod, containers, health, obstacles, preparation,
                         Optional.of(new Refusal(TERMINATED, "Pod was stopped because its node shut down.")), prepared,
-                        startTime, address, podAddress, scheme, lacks, excused, now, beforeReboot)
+                        startTime, address, podAddress, scheme, lacks, excused, now, beforeReboot, deadlines)
                 : this;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PodCondition;
@@ -123,6 +124,22 @@ class PodPlanTest {
             assertThat(World.starts(world.exited("main", streak, streak, 1, NOW.minus(wait)).decide()))
                     .containsExactly("main#" + (streak + 1) + "/" + (streak + 1));
         }
+    }
+
+    @Test
+    void noWaitGrowsWhenTheClockIsSetBack() {
+        ManualTime time = new ManualTime();
+        world.monotonic(time).deadline(60).exited("main", 1, 1, 1, NOW).obstacle("main",
+                new Obstacle("ErrImagePull", "", NOW.plusSeconds(20)));
+        assertThat(world.decide().again()).contains(Duration.ofSeconds(10));
+
+        time.advance(Duration.ofSeconds(10));
+        assertThat(world.now(NOW.plusSeconds(10)).decide().again()).contains(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
+        PodPlan plan = world.now(NOW.minusSeconds(240)).decide();
+
+        assertThat(World.starts(plan)).containsExactly("main#2/2");
+        assertThat(plan.again()).contains(Duration.ofSeconds(40));
     }
 
     @Test

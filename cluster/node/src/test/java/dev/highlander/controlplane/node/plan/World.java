@@ -4,6 +4,8 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.internal.Deadlines;
 import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -35,6 +37,7 @@ final class World {
     private final Instant begin;
     private Optional<Refusal> refusal = Optional.empty();
     private Instant now;
+    private Deadlines deadlines = Deadlines.WALL_CLOCK;
 
     World(Instant now) {
         this.begin = now;
@@ -151,11 +154,16 @@ final class World {
         return this;
     }
 
+    World monotonic(TimeSource time) {
+        deadlines = Deadlines.monotonic(time);
+        return this;
+    }
+
     PodPlan decide() {
         return PodPlan
                 .decide(new PodView(pod.build(), Map.copyOf(containers), Map.copyOf(health), Map.copyOf(obstacles),
                         Optional.empty(), refusal, true, begin, "127.0.0.1", "127.0.0.1",
-                        "process", "", Set.copyOf(excused), now, Set.copyOf(beforeReboot)));
+                        "process", "", Set.copyOf(excused), now, Set.copyOf(beforeReboot), deadlines));
     }
 
     /** What is started, as {@code name#number}, with the streak when it is not 0. */

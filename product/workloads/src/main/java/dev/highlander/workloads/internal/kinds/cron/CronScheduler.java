@@ -11,7 +11,6 @@ import dev.highlander.workloads.cron.CronAction;
 import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
-import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
@@ -39,7 +38,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,37 +62,21 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     /** Does what is due. */
     Supervision run(CronState cached) {
         recorder.observe(snapshot.scope(), snapshot.observed().jobs(), cached.pods());
-        Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
-        if (cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))) {
-            return rewind(cached, cursor);
-        }
-        return applyDueActions(cached);
+        Supervision result = applyDueActions(cached);
+        Optional<Instant> awaited = cached.awaitedTime();
+        return awaited.isPresent() && result.fault().isEmpty()
+                ? new Supervision(Optional.of(clockSkew(awaited.get(), cached.now())), result.requeueAfter())
+                : result;
     }
 
-    /**
-     * The cursor is in the future: either an earlier leader's clock was ahead, or ours is behind, and then moving it back would repeat runs. The API
-     * server's clock decides, which a dry run shows.
-     */
-    private Supervision rewind(CronState state, Instant cursor) {
-        Job dryRun = leader.api().dryRun(Run.manual(state.cron()));
-        Instant serverTime = Timestamps.parse(dryRun.getMetadata().getCreationTimestamp()).orElse(cursor);
-        if (!cursor.isAfter(serverTime.plus(CronRules.MAX_CLOCK_SKEW))) {
-            Fault skew = Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
-                    + " is behind the API server's, so no run starts before it shows " + cursor
-                    + "; set it, or run `highlander step-down`");
-            return new Supervision(Optional.of(skew), Optional.empty());
+    /** Nothing tells whether the clock is wrong now or was wrong before, and a cursor that went back would repeat runs. */
+    private Fault clockSkew(Instant awaited, Instant now) {
+        String message = "its schedule has reached " + awaited + ", and the leader's clock is behind that. No time runs"
+                + " twice, so it waits until then. If the clock is wrong, set it";
+        if (awaited.isAfter(now.plus(CronRules.LONGEST_CLOCK_WAIT))) {
+            message += ". If it is right, suspend and resume the job to go on at once; times that ran early then run again";
         }
-        Instant now = Collections.max(List.of(state.now(), serverTime)).truncatedTo(ChronoUnit.SECONDS);
-        RunHistory history = state.history();
-        RunHistory.Schedule schedule = history.schedule();
-        Backlog backlog = Backlogs.upTo(history.backlog(), now);
-        RunHistory.Schedule rewound = new RunHistory.Schedule(schedule.expression(), schedule.timeZone(),
-                now.toString(), "");
-        save(state, snapshot.record(), history.with(backlog).with(rewound));
-        records.discardImport(snapshot.key());
-        leader.events().warning(snapshot, Reason.ClockSkew,
-                "a clock that was ahead had moved the schedule to " + cursor + "; it continues from " + now);
-        return requeueAfter(Plan.SOON);
+        return Reason.ClockSkew.fault(message);
     }
 
     private Supervision applyDueActions(CronState cached) {
@@ -121,7 +103,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             List<Run> runs = cache.withAttempts(jobs, pods).stream().map(Run::new).toList();
             RunHistory history = records.cronHistory(snapshot.key(), record, cron);
             CronState state = new CronState(cron, runs, pods, history, Set.of(), clock.instant(), cached.defaultZone(),
-                    cached.blockedPods());
+                    cached.blockedPods(), cached.deadlines());
             if (previous != null && mustRelistPods(previous, state)) {
                 break;
             }
@@ -291,6 +273,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     private CronJob save(CronState state, Optional<WorkloadRecord> record, RunHistory history) {
         records.save(leader.api(), snapshot.key(), record, history);
+        if (Timestamps.orEpoch(history.schedule().cursor())
+                .isBefore(Timestamps.orEpoch(state.history().schedule().cursor()))) {
+            records.discardImport(snapshot.key()); // It would move the cursor forward again.
+        }
         RunHistory.LastRun before = state.history().lastRun();
         boolean counted = !before.error().isEmpty() && before.job().equals(history.lastRun().job())
                 && before.time().equals(history.lastRun().time());
@@ -320,7 +306,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private HasMetadata withdraw(CronState state, CronAction.Withdraw withdrawal) {
         for (Pod pod : withdrawal.pods()) {
             ObjectNode mark = JSON.createObjectNode();
-            mark.withObject("/metadata/annotations").put(UnstartedPods.OUTDATED, "true");
+            mark.withObject("/metadata/annotations").put(UnstartedPods.OUTDATED,
+                    Integer.toString(withdrawal.attempts()));
             leader.api().delete(leader.api().patchPod(pod, mark));
         }
         ObjectNode patch = JSON.createObjectNode();
@@ -353,8 +340,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         List<Instant> wakeUps = new ArrayList<>();
         wakeUps.add(now.plus(unfinished.isEmpty() ? LONGEST_SLEEP : WHILE_ACTIVE));
         state.nextTime().ifPresent(wakeUps::add);
+        state.awaitedTime().ifPresent(wakeUps::add);
         for (Run run : unfinished) {
-            run.pausedUntil().filter(state.now()::isBefore).ifPresent(wakeUps::add);
+            state.endOfPause(run).filter(state.now()::isBefore).ifPresent(wakeUps::add);
             state.unlistedUntil(run).ifPresent(wakeUps::add);
         }
         return Duration.between(now, Collections.min(wakeUps));

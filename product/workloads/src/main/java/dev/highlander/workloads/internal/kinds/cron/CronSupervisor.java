@@ -1,5 +1,8 @@
 package dev.highlander.workloads.internal.kinds.cron;
 
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.internal.Deadlines;
+import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.cron.CronHealth;
 import dev.highlander.workloads.cron.CronState;
@@ -27,6 +30,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -42,18 +46,22 @@ public final class CronSupervisor implements KindSupervisor {
     private final RunRecorder recorder;
     private final WorkloadListener listener;
     private final InstantSource clock;
+    private final TimeSource time;
+    private final Map<WorkloadKey, Deadlines> deadlines;
     private final VersionCheck admission;
     private final QuotaRefusals refusals;
     private final LongestSuccesses successes;
 
     public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, RunRecorder recorder,
-            RunStore history, WorkloadListener listener, InstantSource clock) {
+            RunStore history, WorkloadListener listener, InstantSource clock, TimeSource time) {
         this.leader = leader;
         this.cache = cache;
         this.records = records;
         this.recorder = recorder;
         this.listener = listener;
         this.clock = clock;
+        this.time = time;
+        this.deadlines = leader.memory().newMap();
         this.admission = new VersionCheck(leader.memory());
         this.refusals = new QuotaRefusals(leader.memory().newMap());
         this.successes = new LongestSuccesses(history, leader.memory().newMap());
@@ -64,7 +72,8 @@ public final class CronSupervisor implements KindSupervisor {
         CronState state = CronStrategy.state(snapshot).orElse(null);
         Supervision runs = state == null
                 ? Supervision.NONE
-                : new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock).run(state);
+                : new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock)
+                        .run(state.with(deadlines.computeIfAbsent(snapshot.key(), _ -> Deadlines.monotonic(time))));
         Optional<Fault> fault = runs.fault();
         if (fault.isEmpty()) {
             fault = admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()));
