@@ -3946,6 +3946,14 @@ spec:
                     - Recreate
                     - RollingUpdate
                   description: How updated pods replace old ones; by default Recreate with one replica, else RollingUpdate.
+                nodeLossPolicy:
+                  type: string
+                  enum:
+                    - wait
+                    - replace
+                  description: 'What happens when the node of a single replica is unreachable: wait for the node, or replace
+                    the pod, which runs it twice if the node was only partitioned.'
+                  default: wait
               description: The desired state.
             status:
               type: object

@@ -1,6 +1,6 @@
 package dev.highlander.resources;
 
-/** What happens to a process whose node is unreachable, so that it may or may not still be running. */
+/** What happens to a process, or a service with one replica, whose node is unreachable, so that it may or may not still be running. */
 public enum NodeLossPolicy {
     /** Wait for the node. The process never runs twice, but may stay down until an operator intervenes. */
     WAIT("wait"),

@@ -17,9 +17,17 @@ public record ServiceSpec(@Inline PodTemplate template,
         @Field(doc = "The HTTP path of the startup, readiness and liveness probes.", format = Format.URL_PATH) Optional<String> healthCheckPath,
         @Field(doc = "Port of the health check; the first port by default.", min = 1, max = 65535) Optional<Integer> healthCheckPort,
         @Field(doc = "How long a pod may take to become ready. With healthCheckPath, its container is restarted after that.", byDefault = "5m", format = Format.DURATION) Duration readinessTimeout,
-        @Field(doc = "How updated pods replace old ones; by default Recreate with one replica, else RollingUpdate.") Optional<UpdateStrategy> updateStrategy)
+        @Field(doc = "How updated pods replace old ones; by default Recreate with one replica, else RollingUpdate.") Optional<UpdateStrategy> updateStrategy,
+        @Field(doc = "What happens when the node of a single replica is unreachable: wait for the node, or replace the pod, which runs it twice if the node was only partitioned.", byDefault = "wait") NodeLossPolicy nodeLossPolicy)
         implements
             WorkloadSpec {
+
+    /** Creates an instance that waits for a lost node. */
+    public ServiceSpec(PodTemplate template, int replicas, Optional<String> healthCheckPath,
+            Optional<Integer> healthCheckPort, Duration readinessTimeout, Optional<UpdateStrategy> updateStrategy) {
+        this(template, replicas, healthCheckPath, healthCheckPort, readinessTimeout, updateStrategy,
+                NodeLossPolicy.WAIT);
+    }
 
     /** Returns the configured update strategy. The default never runs two pods of a single-replica service at once. */
     public UpdateStrategy strategy() {

@@ -21,7 +21,7 @@ public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSp
             case ProcessSpec it -> it.with(other, it.maxRestarts());
             case CronJobSpec it -> it.with(other, it.limits());
             case ServiceSpec it -> new ServiceSpec(other, it.replicas(), it.healthCheckPath(), it.healthCheckPort(),
-                    it.readinessTimeout(), it.updateStrategy());
+                    it.readinessTimeout(), it.updateStrategy(), it.nodeLossPolicy());
             case PersistentSpec it -> new PersistentSpec(other, it.replicas(), it.healthCheckPath(),
                     it.healthCheckPort(), it.readinessTimeout(), it.serviceName(), it.persistentVolumes());
         };

@@ -4,6 +4,7 @@ import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ProcessSpec;
+import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -392,9 +393,11 @@ public final class WorkloadController implements AutoCloseable {
         return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
     }
 
-    private Optional<NodeLossPolicy> findNodeLossPolicy(WorkloadKey process) {
-        Snapshot snapshot = context.snapshots.readOrBare(process, OptionalLong.empty());
-        return snapshot.rendering().map(rendering -> ((ProcessSpec) rendering.spec()).nodeLossPolicy());
+    private Optional<NodeLossPolicy> findNodeLossPolicy(WorkloadKey key) {
+        Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
+        return snapshot.rendering().map(rendering -> rendering.spec() instanceof ServiceSpec service
+                ? service.nodeLossPolicy()
+                : ((ProcessSpec) rendering.spec()).nodeLossPolicy());
     }
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {

@@ -233,6 +233,19 @@ class SavedWorkloadsTest {
         assertThat(names(one)).containsExactly("a");
     }
 
+    @Test
+    void theNodeLossPolicyOfAServiceIsNotSavedUntilEveryServerCanReadIt() throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        setVersion("two", "0.10.0");
+        assertThat(deploy(one, "one", "shop.yaml", "old, nodeLossPolicy: replace")).isEmpty();
+        assertThat(deploy(one, "one", "shop.yaml", "old}], services: [{image: app, name: web, nodeLossPolicy: wait"))
+                .contains("`nodeLossPolicy` needs version 0.11.0", "upgrade or remove two");
+
+        setVersion("two", "0.11.0-SNAPSHOT");
+        assertThat(one.deploy(Set.of("shop.yaml"), false, true)).isEmpty();
+        assertThat(names(one)).contains("web");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"copies: 2", "copies: null", "lifecycle: {}", "livenessProbe: {tcpSocket: {port: 1}}"})
     void aNewFieldIsNotSavedUntilEveryServerCanReadIt(String field) throws IOException {

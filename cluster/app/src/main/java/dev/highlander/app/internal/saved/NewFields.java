@@ -1,6 +1,7 @@
 package dev.highlander.app.internal.saved;
 
 import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import java.util.List;
@@ -25,6 +26,21 @@ final class NewFields {
                 if (entry.fields().member("schedule")
                         .filter(schedule -> schedule.describe().equals(CrontabSyntax.MANUAL)).isPresent()) {
                     found.add(CrontabSyntax.MANUAL);
+                }
+            }
+        }
+        return found;
+    }
+
+    /** The same for a server of 0.10.0. */
+    static Set<String> since11(List<WorkloadFile> files) {
+        Set<String> found = new TreeSet<>();
+        for (WorkloadFile file : files) {
+            for (WorkloadFile.Entry entry : file.entries()) {
+                if (entry.workload().key().kind() == WorkloadKind.SERVICE
+                        && entry.fields() instanceof Value.Mapping fields
+                        && fields.members().containsKey("nodeLossPolicy")) {
+                    found.add("nodeLossPolicy");
                 }
             }
         }

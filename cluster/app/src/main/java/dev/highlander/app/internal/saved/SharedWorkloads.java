@@ -315,6 +315,17 @@ public final class SharedWorkloads implements WorkloadSupply {
         return written;
     }
 
+    /** Whether every server knows fields of version 0.{@code minor}.0. If not, that is the save's failure. */
+    private boolean isReadableByAll(Set<String> fields, int minor) {
+        List<String> older = reports.olderThan(minor, server.name);
+        if (fields.isEmpty() || older.isEmpty()) {
+            return true;
+        }
+        saveFailure = "`" + String.join("`, `", fields) + "` needs version 0." + minor
+                + ".0 on every server; first upgrade or remove " + String.join(", ", older);
+        return false;
+    }
+
     private boolean save(SaveRule.Save save, SavedSet saved, LoadedConfig local) {
         SavedSet next = saved.after(save, local.files().all(), UUID.randomUUID().toString(), clock.instant());
         WorkloadChanges changes = WorkloadChanges.between(saved.workloads().workloads(), next.workloads().workloads());
@@ -322,13 +333,8 @@ public final class SharedWorkloads implements WorkloadSupply {
             saveFailure = local.truncation().orElseThrow().problem().toString();
             return false;
         }
-        Set<String> newFields = NewFields
-                .in(next.files().stream().filter(file -> save.files().contains(file.name())).toList());
-        List<String> older = reports.olderThan(10, server.name);
-        if (!newFields.isEmpty() && !older.isEmpty()) {
-            saveFailure = "`" + String.join("`, `", newFields)
-                    + "` needs version 0.10.0 on every server; first upgrade or remove "
-                    + String.join(", ", older);
+        List<WorkloadFile> files = next.files().stream().filter(file -> save.files().contains(file.name())).toList();
+        if (!isReadableByAll(NewFields.since11(files), 11) || !isReadableByAll(NewFields.in(files), 10)) {
             return false;
         }
         try {

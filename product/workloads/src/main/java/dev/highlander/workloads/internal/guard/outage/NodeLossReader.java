@@ -35,7 +35,7 @@ public record NodeLossReader(KubernetesClient client, OutageReader outages) {
      *
      * @param targets the guarded workloads of all nodes
      * @param controllers gives the controller that serves a pod
-     * @param policies gives the policy of a declared process, if its spec is known
+     * @param policies gives the policy of a declared process or service, if its spec is known
      */
     public Optional<NodeLoss> read(String node, List<GuardTarget> targets, Function<Pod, Controller> controllers,
             Function<WorkloadKey, Optional<NodeLossPolicy>> policies) {

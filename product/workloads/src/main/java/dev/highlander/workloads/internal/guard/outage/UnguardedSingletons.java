@@ -51,7 +51,7 @@ final class UnguardedSingletons {
     Optional<Effect> effect(Pod pod) {
         Optional<WorkloadKey> declared = new MarkedObject(pod).workload();
         if (declared.isPresent() && declared.get().kind() == WorkloadKind.PROCESS) {
-            return Optional.of(process(declared.get(), pod));
+            return Optional.of(byPolicy(declared.get(), pod));
         }
         if (pod.getMetadata().getOwnerReferences().isEmpty()) {
             return Optional.of(staysDown(pod.getMetadata().getName(), pod, "nothing recreates a pod that has no owner",
@@ -70,13 +70,16 @@ final class UnguardedSingletons {
         if (pinned == null) {
             return Optional.empty();
         }
+        if (!pinned && declared.isPresent() && declared.get().kind() == WorkloadKind.SERVICE) {
+            return Optional.of(byPolicy(declared.get(), pod));
+        }
         return Optional.of(pinned
                 ? staysDown(name, pod, "nodeName ties the pod to its node",
                         "use a nodeSelector that several nodes match")
                 : replacement(name, pod, stateful, OutageEstimator.eviction(pod), GUARD_IT));
     }
 
-    private Effect process(WorkloadKey key, Pod pod) {
+    private Effect byPolicy(WorkloadKey key, Pod pod) {
         return policies.apply(key).map(policy -> switch (policy) {
             case WAIT -> staysDown(key.name(), pod,
                     "with nodeLossPolicy `wait`, it waits until the node is back or confirmed off", SET_GUARD);

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.kinds.service;
 
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.rollout.SupersededPods;
@@ -9,11 +10,14 @@ import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.Supervision;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
+import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.plan.LostNodeTolerations;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
 import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -25,8 +29,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A ReplicaSet creates the next pod as soon as the old one is told to stop. With one replica, the leader keeps it gated until the old one has ended.
- * Guarded pods wait for the lease instead, and the leader only stops {@link SupersededPods}.
+ * A ReplicaSet creates the next pod as soon as the old one is told to stop. With one replica, the leader keeps it gated until the old one has ended, which
+ * a lost node cannot confirm. Guarded pods wait for the lease instead, and the leader only stops {@link SupersededPods}.
  */
 public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
     @Override
@@ -37,6 +41,12 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
                 new SupersededPods(leader).stop(snapshot.subject(), ObjectName.of(main), snapshot.observed().pods());
             }
             return Supervision.NONE;
+        }
+        if (deployment.getSpec().getReplicas() == 1 && waitsForNode(snapshot)
+                && !SchedulingGate.isIn(deployment.getSpec().getTemplate().getSpec())) {
+            // Without a gate, the next pod would start as soon as Kubernetes evicts this one.
+            snapshot.observed().pods().stream().filter(LostNodeTolerations::areMissingIn)
+                    .forEach(leader.api()::tolerateLostNode);
         }
         if (snapshot.observed().pods().stream().noneMatch(SchedulingGate::isWaiting)
                 || deployment.getSpec().getReplicas() == 0) {
@@ -57,12 +67,29 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
                 || !alive.stream().allMatch(pod -> isLost(pod, snapshot.now(), leader.reader()))) {
             return new Supervision(Optional.empty(), Optional.of(Plan.RESYNC));
         }
+        for (Pod lost : alive) {
+            if (lost.getSpec().getNodeName() != null && waitsForNode(snapshot)) {
+                return new Supervision(Optional.of(nodeLost(lost)), Optional.of(Plan.RESYNC));
+            }
+        }
         leader.api().openGate(next.get());
         alive.forEach(pod -> leader.events().warning(snapshot, Reason.NodeLost,
                 "pod " + pod.getMetadata().getName() + " is replaced, as node "
                         + pod.getSpec().getNodeName()
                         + " does not answer; if its process still runs there, there will be two"));
         return Supervision.NONE;
+    }
+
+    private static boolean waitsForNode(Snapshot snapshot) {
+        return !(snapshot.rendering().map(Rendering::spec).orElse(null) instanceof ServiceSpec service
+                && service.nodeLossPolicy() == NodeLossPolicy.REPLACE);
+    }
+
+    private static Fault nodeLost(Pod pod) {
+        String node = pod.getSpec().getNodeName();
+        return Reason.NodeLost.fault("pod " + pod.getMetadata().getName() + " may still run on node " + node
+                + ", which does not answer, so the next one waits. If the node is off, run `kubectl taint node " + node
+                + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. With a `guard` it fails over by itself");
     }
 
     /** In a pause nobody takes back the replicas that somebody has added to the Deployment. */

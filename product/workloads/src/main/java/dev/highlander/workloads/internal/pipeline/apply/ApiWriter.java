@@ -15,6 +15,7 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
+import dev.highlander.workloads.internal.pipeline.plan.LostNodeTolerations;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -263,6 +264,14 @@ public final class ApiWriter {
         if (pod.getSpec().getAffinity() != null) {
             patch.withObject("/spec").set("affinity", tree(pod.getSpec().getAffinity()));
         }
+        patchPod(pod, patch);
+    }
+
+    /** See {@link LostNodeTolerations}. */
+    public void tolerateLostNode(Pod pod) {
+        ObjectNode patch = JSON.objectNode();
+        ArrayNode tolerations = patch.putObject("spec").putArray("tolerations");
+        LostNodeTolerations.of(pod).forEach(toleration -> tolerations.add(tree(toleration)));
         patchPod(pod, patch);
     }
 

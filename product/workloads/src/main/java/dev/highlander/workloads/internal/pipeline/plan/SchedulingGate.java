@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.pipeline.plan;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSchedulingGate;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +21,11 @@ public final class SchedulingGate {
     }
 
     public static boolean isClosed(Pod pod) {
-        return pod.getSpec().getSchedulingGates().stream().anyMatch(gate -> Marks.GATE.equals(gate.getName()));
+        return isIn(pod.getSpec());
+    }
+
+    public static boolean isIn(PodSpec spec) {
+        return spec.getSchedulingGates().stream().anyMatch(gate -> Marks.GATE.equals(gate.getName()));
     }
 
     public static boolean isWaiting(Pod pod) {
