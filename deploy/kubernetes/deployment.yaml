@@ -113,12 +113,6 @@ rules:
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
     verbs: ["get"]
-  # For making this role the owner of the marker pods that hold a successor back, so that an uninstall removes them.
-  - apiGroups: ["rbac.authorization.k8s.io"]
-    resources: ["clusterroles"]
-    resourceNames:
-      - k8-highlander:k8-highlander:read
-    verbs: ["get"]
   # For checking Highlander's CRDs.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]
@@ -454,8 +448,6 @@ spec:
       annotations:
         # Otherwise that emptyDir would keep cluster-autoscaler from removing the node.
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
-        # The owner of the marker pods that hold a successor back. An uninstall deletes them with it.
-        highlander.plexobject.io/cluster-role: "k8-highlander:k8-highlander:read"
     spec:
       serviceAccountName: k8-highlander
       # The controller reads no Service variables.

@@ -2,7 +2,7 @@
 #   for     what needs the rule
 #   doctor  whether doctor fails or warns without it; it does not check a rule that has no such field
 #   when    the setting without which the chart leaves it out
-# The resourceNames FENCE, INTERVENTIONS and LEADER stand for the tenant's objects, and READ for the ClusterRole of the role `read`.
+# The resourceNames FENCE, INTERVENTIONS and LEADER stand for the tenant's objects.
 
 # In all namespaces, because a workload may have left objects in any of them.
 read:
@@ -41,9 +41,6 @@ read:
     doctor: warn
     when: moveVolumes
     rule: {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get]}
-  - for: making this role the owner of the marker pods that hold a successor back, so that an uninstall removes them
-    when: moveVolumes
-    rule: {apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles], resourceNames: [READ], verbs: [get]}
   - for: checking Highlander's CRDs
     rule: {apiGroups: [apiextensions.k8s.io], resources: [customresourcedefinitions], resourceNames: [workloadprocesses.highlander.plexobject.io, workloadcronjobs.highlander.plexobject.io, workloadservices.highlander.plexobject.io, workloadpersistents.highlander.plexobject.io, workloadrecords.highlander.plexobject.io, shardconfigs.shard.io, shardinstances.shard.io], verbs: [get, list, watch]}
   - for: updating them

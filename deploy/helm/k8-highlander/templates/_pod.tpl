@@ -23,10 +23,6 @@ metadata:
     checksum/settings: {{ printf "%s%s%s%s%v" (include "k8-highlander.settings" .) $values.redis.password $values.redis.uri $values.databaseURL (default "" $values.redis.sentinelPassword) | sha256sum }}
     # Otherwise that emptyDir would keep cluster-autoscaler from removing the node.
     cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
-    {{- if $values.rbac.create }}
-    # The owner of the marker pods that hold a successor back. An uninstall deletes them with it.
-    highlander.plexobject.io/cluster-role: {{ include "k8-highlander.readRole" $root | quote }}
-    {{- end }}
     {{- with $values.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

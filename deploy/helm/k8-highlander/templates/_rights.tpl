@@ -6,7 +6,7 @@
 {{- $_ := set $settings "guardTokens" (include "k8-highlander.onByDefault" $values.rbac.guardTokens) }}
 {{- $_ := set $settings "label" (include "k8-highlander.label" .root) }}
 {{- $_ := set $settings "leaseStore" (eq (include "k8-highlander.storageType" .root) "lease") }}
-{{- $names := dict "READ" (include "k8-highlander.readRole" .root) }}
+{{- $names := dict }}
 {{- with .tenant }}
 {{- $lock := printf "highlander-leader-lock:%s" . }}
 {{- $_ := set $names "FENCE" (printf "highlander-fence-%s" (include "k8-highlander.namePart" .)) }}
@@ -27,10 +27,6 @@
     verbs: {{ toJson .rule.verbs }}
 {{- end }}
 {{- end }}
-{{- end }}
-
-{{- define "k8-highlander.readRole" -}}
-{{ .Release.Namespace }}:{{ include "k8-highlander.fullname" . }}:read
 {{- end }}
 
 {{/* Not empty if an uninstall leaves the account and its right to write statuses: status-role.yaml. */}}

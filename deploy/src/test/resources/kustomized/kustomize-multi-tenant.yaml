@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# f38a707948242e471bc2c9b977a97399255eb9e4b97c641386f096bc28d85861
+# e330fc2762605d0018b2a16ece860a10ff402fa0872e95999a3a4c3e6609a319
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -397,14 +397,6 @@ rules:
   verbs:
   - get
 - apiGroups:
-  - rbac.authorization.k8s.io
-  resourceNames:
-  - k8-highlander:k8-highlander:read
-  resources:
-  - clusterroles
-  verbs:
-  - get
-- apiGroups:
   - apiextensions.k8s.io
   resourceNames:
   - workloadprocesses.highlander.plexobject.io
@@ -539,14 +531,6 @@ rules:
   - ""
   resources:
   - persistentvolumeclaims
-  verbs:
-  - get
-- apiGroups:
-  - rbac.authorization.k8s.io
-  resourceNames:
-  - k8-highlander:k8-highlander:read
-  resources:
-  - clusterroles
   verbs:
   - get
 - apiGroups:
@@ -1197,7 +1181,6 @@ spec:
     metadata:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
-        highlander.plexobject.io/cluster-role: k8-highlander:k8-highlander:read
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
@@ -1347,7 +1330,6 @@ spec:
     metadata:
       annotations:
         cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
-        highlander.plexobject.io/cluster-role: k8-highlander:k8-highlander:read
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander

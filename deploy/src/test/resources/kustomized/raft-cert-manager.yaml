@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# f38a707948242e471bc2c9b977a97399255eb9e4b97c641386f096bc28d85861
+# e330fc2762605d0018b2a16ece860a10ff402fa0872e95999a3a4c3e6609a319
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -54,7 +54,6 @@ class LeastPrivilegeTest {
             // asked to move a volume from a lost node
             "get storage.k8s.io/volumeattachments", "list storage.k8s.io/volumeattachments",
             "delete storage.k8s.io/volumeattachments", "get nodes/status", "patch nodes/status",
-            "get rbac.authorization.k8s.io/clusterroles",
             // asked when a pod crashes, a cron job is due, a volume changes, or a process comes from a file
             "get pods/log", "create batch/jobs", "patch batch/jobs", "delete batch/jobs", "patch batch/cronjobs/status",
             "update batch/cronjobs/finalizers",

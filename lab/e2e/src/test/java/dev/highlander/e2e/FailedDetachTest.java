@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.e2e.csi.Disk;
 import dev.highlander.e2e.csi.Mode;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,15 +24,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag(EndToEnd.NODES)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class FailedDetachTest {
+    private static final String VALUES = "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: %s}, guard: {fencingDrivers: [%s]}}"
+            .formatted(SAFE_NODE, Mode.PERMISSIVE.driver());
+
+    private final Cluster cluster;
     private final TestNamespace namespace;
     private final Release release;
     private final DiskCluster disks;
 
     FailedDetachTest(Cluster cluster) {
+        this.cluster = cluster;
         namespace = new TestNamespace(cluster, "detach");
-        release = Release.install(cluster, namespace.name(),
-                "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: %s}, guard: {fencingDrivers: [%s]}}"
-                        .formatted(SAFE_NODE, Mode.PERMISSIVE.driver()));
+        release = Release.install(cluster, namespace.name(), VALUES);
         disks = new DiskCluster(cluster);
     }
 
@@ -42,7 +47,7 @@ class FailedDetachTest {
     }
 
     @Test
-    void theSuccessorMountsOnlyAfterTheOldNodeHasBeenCutOff() {
+    void theSuccessorMountsOnlyAfterTheDetachDespiteADrainATaintAndAnUninstall() {
         DiskWriter writer = DiskWriter.onNewDisk(namespace, disks, "writer", Mode.PERMISSIVE);
         Disk disk = writer.disk();
         String guarded = namespace.injectWith(Release.IMAGE, writer.manifest());
@@ -57,15 +62,46 @@ class FailedDetachTest {
         try {
             disks.fault("cut");
             System.out.println(writer.awaitWarning("DetachPending", Mode.DETACH_ERROR));
-            await("the disk is attached to the old node alone").during(Duration.ofSeconds(20))
-                    .untilAsserted(
-                            () -> assertThat(disk.events()).extracting(Disk.Event::node).containsOnly(FAULTY_NODE));
+            drainTheLostNode();
+            assertHeld(writer);
+
+            cluster.kubectl("taint node " + FAULTY_NODE + " example.com/repair:NoExecute");
+            Command.run("", List.of("helm", "uninstall", release.name(), "--wait", "-n",
+                    release.controllers().namespace())).succeeded();
+            cluster.kubectl("wait --for=delete --timeout=2m pods --all -n " + release.controllers().namespace());
+            assertThat(holds()).singleElement().matches(hold -> !hold.isMarkedForDeletion());
+            drainTheLostNode();
+            // The scheduler of 1.34 would overlook the loss of the marker, but it tries a new pod at once.
+            cluster.kubectl("delete pod writer-0 -n " + namespace.name());
+            assertHeld(writer);
         } finally {
             disk.setBusy(false);
+            cluster.tryKubectl("taint node " + FAULTY_NODE + " example.com/repair-");
+            cluster.kubectl("uncordon " + FAULTY_NODE);
         }
 
+        Release.install(cluster, namespace.name(), VALUES);
         await("the successor writes").until(() -> writer.starts().contains(SAFE_NODE));
         assertThat(disk.hazards()).isEmpty();
         writer.assertNoRecordLost();
+        assertThat(holds()).isEmpty();
+    }
+
+    /** No pod of a lost node ever confirms its end. */
+    private void drainTheLostNode() {
+        System.out.println(cluster.kubectl("drain " + FAULTY_NODE
+                + " --force --ignore-daemonsets --delete-emptydir-data --skip-wait-for-delete-timeout=1 --timeout=1m"));
+    }
+
+    private void assertHeld(DiskWriter writer) {
+        await("the disk is attached to the old node alone").during(Duration.ofSeconds(20)).untilAsserted(() -> {
+            assertThat(writer.hasNode()).as("the successor has a node").isFalse();
+            assertThat(writer.disk().events()).extracting(Disk.Event::node).containsOnly(FAULTY_NODE);
+        });
+    }
+
+    private List<Pod> holds() {
+        return cluster.client().pods().inNamespace(namespace.name())
+                .withLabel("highlander.plexobject.io/lost-node", "hold").list().getItems();
     }
 }

@@ -13,7 +13,6 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.failover.Holds;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
@@ -21,9 +20,9 @@ import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
@@ -180,12 +179,56 @@ class HeldSuccessorTest {
     }
 
     @Test
-    void aHoldThatSomebodyDeletesIsPlacedAgain() throws IOException {
+    void aHoldOutlastsItsEvictionAlsoWithoutALeaderAndEndsWithItsNode() throws IOException {
         loseNode(start(Shape.INJECTED_STATEFUL_SET));
         until("the move begins", () -> !isInUse());
-        cluster.client.resource(holds().getFirst()).delete();
-        cluster.pass(Duration.ofSeconds(3));
-        until("it is back", () -> !holds().isEmpty());
+        cluster.stopLeader();
+        Pod evicted = holds().getFirst();
+        assertThat(evicted.getMetadata().getOwnerReferences()).isEmpty();
+        assertThat(evicted.getSpec().getTolerations())
+                .containsExactly(new Toleration(null, null, "Exists", null, null));
+
+        assertThat(cluster.client.pods().resource(evicted).evict()).isTrue();
+        assertThat(holds()).singleElement().matches(Pod::isMarkedForDeletion);
+        cluster.lead();
+        until("it is replaced", () -> holds().stream().noneMatch(Pod::isMarkedForDeletion));
+        assertHeldFor(Duration.ofSeconds(10));
+        assertThat(holds()).hasSize(1);
+
+        cluster.client.nodes().withName("node").delete();
+        awaitSuccessor();
+    }
+
+    @Test
+    void aHoldIsPlacedWhileTheLostPodStaysAndHoldsWhenSomebodyElseDeletesIt() throws IOException {
+        Pod lost = start(Shape.INJECTED_DEPLOYMENT);
+        cluster.pass(Duration.ofSeconds(1));
+        RemoteLeaseObject _ = GuardedPods.hold(cluster.client, lost, LEASE);
+        beat();
+        cluster.idle();
+        cluster.pass(LEASE.dividedBy(2));
+        until("the missed heartbeat places a hold", () -> !holds().isEmpty());
+        assertThat(pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(lost.getMetadata().getUid());
+
+        cluster.client.resource(lost).withGracePeriod(0).delete();
+
+        until("the successor waits", () -> pods().stream().anyMatch(NodeFit::isUnschedulable));
+        assertHeldFor(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void theLostPodOfADeploymentWithAnUnfencedVolumeToleratesItsNodeForEver() throws IOException {
+        disk = new CsiVolume("unlisted.example.com", "d1");
+        Pod lost = start(Shape.INJECTED_DEPLOYMENT);
+        assertThat(lost.getSpec().getTolerations()).anyMatch(toleration -> toleration.getTolerationSeconds() != null);
+        loseNode(lost);
+        cluster.client.resource(lost).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
+                json("{'status': {'conditions': [{'type': 'Ready', 'status': 'False'}]}}"));
+
+        until("it has no time limit", () -> pods().getFirst().getSpec().getTolerations().stream()
+                .allMatch(toleration -> toleration.getTolerationSeconds() == null));
+
+        assertThat(pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(lost.getMetadata().getUid());
     }
 
     @Test
@@ -204,24 +247,18 @@ class HeldSuccessorTest {
         assertThat(pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(waiting);
     }
 
-    @ParameterizedTest
-    @CsvSource({"workload", "installation"})
-    void aHoldOutlivesNeitherItsWorkloadNorTheInstallation(String deleted) throws IOException {
-        Pod lost = start(Shape.INJECTED_STATEFUL_SET);
-        HasMetadata role = create(
-                "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: 'a:b:read'}}");
-        cluster.leader().trackControllers(() -> List.of(new PodBuilder().withNewMetadata()
-                .addToAnnotations(Holds.CLUSTER_ROLE, "a:b:read").endMetadata().build()));
-        loseNode(lost);
+    @Test
+    void aHoldOutlastsItsWorkloadUntilTheDetach() throws IOException {
+        loseNode(start(Shape.INJECTED_STATEFUL_SET));
         until("the move begins", () -> !isInUse());
+        cluster.client.apps().statefulSets().inNamespace("default").withName("db").delete();
+        until("the workload is gone", () -> pods().isEmpty() && cluster.leader().injectedReports().isEmpty());
+        assertHeldFor(Duration.ofSeconds(10));
         assertThat(holds()).hasSize(1);
-        if (deleted.equals("workload")) {
-            cluster.client.apps().statefulSets().inNamespace("default").withName("db").delete();
-        } else {
-            cluster.stopLeader();
-            cluster.client.resource(role).delete();
-        }
-        await().atMost(Duration.ofMinutes(1)).until(() -> holds().isEmpty());
+
+        cluster.client.raw(attachment(), "DELETE", Map.of());
+        patchAttachment("", "{'metadata': {'finalizers': null}}");
+        until("the detach ends the hold", () -> holds().isEmpty());
     }
 
     /** Returns the pod, which runs on "node". */

@@ -68,8 +68,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
         StorageReader storage = new StorageReader(context.client, VolumeClassifier.of(context.settings.guard()));
         ClusterCache cache = new ClusterCache(storage, context.time);
         Holds holds = new Holds(leader.reader(), leader.api(), new DetachWait(cache, context.heartbeats),
-                key -> !context.injected.synced() || context.injected.target(key).injected().orElseThrow().guarded(),
-                () -> context.controllerPods.get(), context.clock);
+                context.clock);
         FailoverController failovers = new FailoverController(key -> target(context, key),
                 new GuardObserver(cache, context.watchedLeases, UdpNetwork::new,
                         context.heartbeats, leader.memory(), context.clock, context.time),

@@ -219,8 +219,8 @@ final class ControllerPod extends PodModel implements ClusterReads {
             }
             // The model has no VolumeAttachments, and without one the real executor places no hold either.
             case GuardAction.UnderHold held -> held.actions().forEach(inner -> apply(inner, current));
-            case GuardAction.RequestNode _ -> {
-                // The model has no autoscaler.
+            case GuardAction.PlaceHold _,GuardAction.KeepPod _,GuardAction.RequestNode _ -> {
+                // Nor has the model an autoscaler, or evictions by taints.
             }
             default -> throw new AssertionError("no simulated shape calls for " + action);
         }

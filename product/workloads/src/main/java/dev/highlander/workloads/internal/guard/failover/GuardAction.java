@@ -22,6 +22,9 @@ public sealed interface GuardAction {
      */
     record RemovePod(Pod pod, RemovalCause cause, Pod marker) implements GuardAction {}
 
+    /** Keeps Kubernetes from evicting a pod whose lost node may still write its volume. */
+    record KeepPod(Pod pod) implements GuardAction {}
+
     /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
     record ReplacePod(Pod pod) implements GuardAction {}
 
@@ -33,6 +36,9 @@ public sealed interface GuardAction {
 
     /** Places a hold, and then applies the actions. They are left out if the hold is required, and cannot be placed. */
     record UnderHold(Hold hold, List<GuardAction> actions) implements GuardAction {}
+
+    /** Places a hold for a pod that is still on its lost node, in case somebody else deletes it. */
+    record PlaceHold(Hold hold, Pod lost) implements GuardAction {}
 
     /** Creates one of the {@link NodeMarkers}, unless it exists. */
     record MarkStaleMount(Pod marker) implements GuardAction {}

@@ -91,11 +91,15 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 events.warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
+            case GuardAction.KeepPod(Pod pod) -> api.tolerateLostNode(pod);
             case GuardAction.MarkStaleMount(Pod marker) -> holds.markNode(marker);
             case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
             case GuardAction.UnderHold held -> {
                 return applyUnderHold(held, handoff);
+            }
+            case GuardAction.PlaceHold(Hold hold, Pod lost) -> {
+                return placeHold(hold, lost);
             }
         }
         return Optional.empty();
@@ -110,6 +114,14 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         }
         Optional<Fault> failure = holds.place(held.hold());
         return failure.isPresent() ? failure : apply(held.actions(), handoff);
+    }
+
+    private Optional<Fault> placeHold(Hold hold, Pod lost) {
+        if (!holds.isMissing(hold)) {
+            return Optional.empty();
+        }
+        api.dryRunForceDelete(lost);
+        return holds.place(hold);
     }
 
     private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {

@@ -74,7 +74,8 @@ public final class GuardObserver {
                         whyNoNewPod(lease, around, storage),
                         lease.pollAfter()))
                 .toList();
-        Optional<Volumes> attached = ApiErrors.ifAllowed(() -> volumes.addAttachments(key, leases, storage, now));
+        Optional<Volumes> attached = ApiErrors
+                .ifAllowed(() -> volumes.addAttachments(key, leases, storage, around, now));
         Optional<Fault> fault = attached.isPresent()
                 ? Optional.empty()
                 : Optional.of(Reason.DetachFailed.fault("its volume cannot be moved, because the controller may not"

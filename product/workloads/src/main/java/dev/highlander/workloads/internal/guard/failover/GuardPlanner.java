@@ -20,7 +20,7 @@ import java.util.Optional;
  * detaching a volume and scheduling the pod that awaits it bear on safety.
  *
  * <p>{@link #step} is the course of a failover. Beside it, a missing Lease gets a placeholder that has to be waited out, a pause is written on the Leases for
- * the agents to see, and new pods are let through their scheduling gate, unless a lost node still has their disk.
+ * the agents to see, and new pods are let through their scheduling gate, unless a lost node still has their disk. Pods without a gate get a {@link Hold}.
  */
 public final class GuardPlanner {
     private GuardPlanner() {}
@@ -40,7 +40,8 @@ public final class GuardPlanner {
             }
             plan = plan.and(VolumeMoves.awaitDetach(snapshot, lease)).and(GuardPlan.after(lease.pollAfter()));
         }
-        return (snapshot.isPaused() ? holdBack(plan) : plan).and(gates(snapshot));
+        return VolumeMoves.holdSuccessors(snapshot).and(snapshot.isPaused() ? holdBack(plan) : plan)
+                .and(gates(snapshot)).and(LostPods.keepUnfenced(snapshot));
     }
 
     private static GuardPlan step(GuardSnapshot snapshot, ObservedLease lease) {

@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal.guard.failover;
 
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
-import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.guard.pod.HelperPods;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
@@ -11,11 +10,12 @@ import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.Toleration;
+import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -26,16 +26,22 @@ import java.util.stream.Collectors;
  * A marker pod on a lost node that keeps a workload's new pods off every node, by a required anti-affinity on a label that all nodes share. It stands in
  * for the scheduling gate, which the pods of injected and labelled workloads do not have. {@link Holds} places and removes it.
  *
+ * <p>A finalizer protects the marker, because the scheduler also obeys a pod that terminates. A disruption budget would not: the API server evicts a pending
+ * pod regardless, and a pod on a lost node stays pending.
+ *
  * @param disks those that the leader moves
  */
 public record Hold(Pod marker, List<ClassifiedVolume> disks) {
     /** All Linux nodes have the same value. */
     static final String TOPOLOGY = "kubernetes.io/os";
+    static final String FINALIZER = "highlander.plexobject.io/hold";
     private static final String LABEL_VALUE = "hold";
     /** The annotation with the disks' names in a Node's status, one on each line. */
     private static final String DISKS = "highlander.plexobject.io/disks";
     private static final String CRITICAL = "system-cluster-critical";
     private static final String JOB_LABEL = "job-name";
+    /** The length of a name without the suffix of a {@link #replacementOf replacement}. */
+    private static final int NAME_LENGTH = "highlander-hold-".length() + 36;
 
     /**
      * The hold for the successors of a pod. It is empty if they have a gate, if no disk moves, or if the workload will have no guarded pod again.
@@ -51,9 +57,7 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
                 .collect(Collectors.joining("\n"));
         PodSpec spec = NodeMarkers.spec(target, pod, HelperPods.IDLE).withNodeName(node).withRestartPolicy("Always")
                 // A pod that terminates on a lost node would bind the scheduler for ever.
-                .withTerminationGracePeriodSeconds(0L)
-                // The leader has to remove it itself, to have the waiting pods scheduled at once.
-                .addToTolerations(new Toleration("NoExecute", NodeView.OUT_OF_SERVICE, "Exists", null, null)).build();
+                .withTerminationGracePeriodSeconds(0L).build();
         if (!disks.stream().allMatch(ClassifiedVolume::refusesSecondAttachment)) {
             // A kubelet that returns full or under pressure rejects any other pod, which would end the hold before the unmount.
             spec.setPriorityClassName(CRITICAL);
@@ -74,7 +78,28 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
                 .addToLabels(Marks.TENANT, NodeMarkers.tenantOf(target, pod)).addToAnnotations(DISKS, names)
                 .addToAnnotations(InjectedMarks.LEASE, GuardedPod.lease(pod).orElseThrow()).endMetadata()
                 .withSpec(spec).build();
-        return Optional.of(new Hold(marker, disks));
+        return Optional.of(new Hold(protect(marker), disks));
+    }
+
+    /** The marker that takes the place of one which is not {@link #isProtected protected}. A repeated call gives the same name. */
+    static Pod replacementOf(Pod marker) {
+        ObjectMeta old = marker.getMetadata();
+        String name = old.getName().substring(0, Math.min(old.getName().length(), NAME_LENGTH));
+        return protect(new PodBuilder().withNewMetadata().withNamespace(old.getNamespace())
+                .withName(name + "-" + old.getUid().substring(0, 8)).withLabels(old.getLabels())
+                .withAnnotations(old.getAnnotations()).endMetadata().withSpec(marker.getSpec()).build());
+    }
+
+    /** False once somebody has deleted the marker, because a kubelet that returns would end it at once. Also false for a marker of version 0.10.0. */
+    static boolean isProtected(Pod marker) {
+        return marker.hasFinalizer(FINALIZER) && !marker.isMarkedForDeletion();
+    }
+
+    /** Karpenter does not drain a pod that tolerates its taint, nor Cluster API one with this label. So neither waits for the marker to delete a Node. */
+    private static Pod protect(Pod marker) {
+        return new PodBuilder(marker).editMetadata().withFinalizers(FINALIZER)
+                .addToLabels("cluster.x-k8s.io/drain", "skip").endMetadata().editSpec()
+                .withTolerations(new TolerationBuilder().withOperator("Exists").build()).endSpec().build();
     }
 
     static boolean isMarker(Pod pod) {
@@ -89,6 +114,11 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
     static List<CsiVolume> disksOf(Pod marker) {
         return marker.getMetadata().getAnnotations().getOrDefault(DISKS, "").lines()
                 .flatMap(name -> CsiVolume.parse(name).stream()).toList();
+    }
+
+    /** Whether a pod's name is that of this marker, or of a replacement. */
+    boolean hasName(String podName) {
+        return podName.startsWith(marker.getMetadata().getName());
     }
 
     String node() {

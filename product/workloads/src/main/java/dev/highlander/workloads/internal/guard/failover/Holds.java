@@ -1,10 +1,8 @@
 package dev.highlander.workloads.internal.guard.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.reconcile.Outcome;
-import dev.highlander.resources.WorkloadKey;
+import dev.highlander.reconcile.internal.Rejections;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.Timings;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
@@ -14,39 +12,24 @@ import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
-import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Places a {@link Hold}, and removes it when its {@link DetachWait} has ended or its workload is gone. The marker belongs to the controllers' ClusterRole, so
- * that Kubernetes deletes it at an uninstall. Thread-safe.
- *
- * @param exists whether an injected or labelled workload may still have its object
- * @param controllers the controllers' own pods, which name that ClusterRole
+ * Places a {@link Hold}, and removes it when its {@link DetachWait} has ended. The marker has no owner, so it outlasts its workload and the controllers. One
+ * that somebody deletes, as by a drain, goes only when its replacement stands. Thread-safe.
  */
-public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predicate<WorkloadKey> exists,
-        Supplier<List<Pod>> controllers, InstantSource clock) {
-    /** The annotation of a controller's pod that names a ClusterRole of its installation. */
-    public static final String CLUSTER_ROLE = "highlander.plexobject.io/cluster-role";
-
+public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, InstantSource clock) {
     private static final Logger log = LoggerFactory.getLogger(Holds.class);
     /** A detach that has taken this long hangs, and is polled less often. */
     private static final Duration HANGS_AFTER = Duration.ofMinutes(3);
@@ -74,6 +57,12 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
                 + " node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`"));
     }
 
+    /** Whether the hold is needed, and no marker binds the scheduler. */
+    boolean isMissing(Hold hold) {
+        return ApiErrors.ifAllowed(() -> isNeeded(hold) && markersOf(hold).stream().allMatch(Hold::hasLapsed))
+                .orElse(false);
+    }
+
     /** Creates one of the {@link NodeMarkers}. A rejection, as under a full quota, is only logged, because the failover goes on without that marker. */
     void markNode(Pod marker) {
         try {
@@ -88,14 +77,29 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         Duration age = Duration.between(Timestamps.orEpoch(marker.getMetadata().getCreationTimestamp()),
                 clock.instant());
         String node = marker.getSpec().getNodeName();
-        boolean hasWorkload = InjectedWorkload
-                .keyOf(marker.getMetadata().getNamespace(), new MarkedObject(marker).annotation(InjectedMarks.LEASE))
-                .filter(exists).isPresent();
+        if (Hold.disksOf(marker).stream().noneMatch(disk -> detach.lasts(disk, false, node, age))) {
+            release(marker);
+            return Outcome.done();
+        }
         // A marker that its kubelet has rejected stays too, because its release would have the waiting pods scheduled at once.
-        if (hasWorkload && Hold.disksOf(marker).stream().anyMatch(disk -> detach.lasts(disk, false, node, age))) {
+        if (Hold.isProtected(marker) || Hold.hasLapsed(marker)) {
             return Outcome.again(age.compareTo(HANGS_AFTER) < 0 ? Timings.UNMOUNT_POLL : ClusterCache.FRESH);
         }
-        release(marker);
+        return replace(marker);
+    }
+
+    private Outcome replace(Pod marker) {
+        try {
+            writer.createIfAbsent(Hold.replacementOf(marker), false);
+        } catch (KubernetesClientException e) {
+            // No successor can be created in a namespace that is being deleted.
+            if (!Rejections.isNamespaceTerminating(e)) {
+                log.warn("cannot replace a hold, which stays meanwhile pod=\"{}\" error=\"{}\"", ObjectName.of(marker),
+                        ApiErrors.message(e));
+                return Outcome.again(Timings.SLOW_POLL);
+            }
+        }
+        remove(marker);
         return Outcome.done();
     }
 
@@ -112,15 +116,12 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         }
         try {
             // A full quota rejects even a pod that exists.
-            Pod existing = reader.client().resource(hold.marker()).get();
-            if (existing != null) {
-                if (!Hold.hasLapsed(existing)) {
-                    return Optional.empty();
-                }
-                writer.forceDeleteGuarded(existing);
+            List<Pod> existing = markersOf(hold);
+            if (!existing.stream().allMatch(Hold::hasLapsed)) {
+                return Optional.empty();
             }
-            writer.createIfAbsent(new PodBuilder(hold.marker()).editMetadata()
-                    .withOwnerReferences(installation().stream().toList()).endMetadata().build(), false);
+            existing.forEach(this::remove);
+            writer.createIfAbsent(hold.marker(), false);
             detach.cache().invalidate();
             log.info("holding new pods back until the detach pod=\"{}\" node={}", ObjectName.of(hold.marker()),
                     hold.node());
@@ -130,23 +131,25 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
         }
     }
 
-    /** Empty for controllers outside the cluster, and under roles that the chart has not made. */
-    private Optional<OwnerReference> installation() {
-        for (Pod controller : controllers.get()) {
-            String name = new MarkedObject(controller).annotation(CLUSTER_ROLE);
-            if (!name.isEmpty()) {
-                Optional<JsonNode> role = detach.cache().direct().jsonIfAllowed(
-                        "/apis/rbac.authorization.k8s.io/v1/clusterroles/"
-                                + URLEncoder.encode(name, StandardCharsets.UTF_8));
-                return role.map(found -> new OwnerReferenceBuilder().withApiVersion("rbac.authorization.k8s.io/v1")
-                        .withKind("ClusterRole").withName(name).withUid(found.at("/metadata/uid").asText()).build());
-            }
+    private List<Pod> markersOf(Hold hold) {
+        List<Pod> markers = reader.client().pods().inNamespace(hold.marker().getMetadata().getNamespace())
+                .withLabel(InjectedMarks.LOST_NODE).list().getItems();
+        return markers.stream().filter(marker -> hold.hasName(marker.getMetadata().getName())).toList();
+    }
+
+    private void remove(Pod marker) {
+        if (marker.hasFinalizer(Hold.FINALIZER)) {
+            writer.removeFinalizer(marker, Hold.FINALIZER);
         }
-        return Optional.empty();
+        // One that was deleted without a grace period has gone with its finalizer.
+        if (!Long.valueOf(0).equals(marker.getMetadata().getDeletionGracePeriodSeconds())) {
+            writer.forceDeleteGuarded(marker);
+        }
+        detach.cache().invalidate();
     }
 
     /**
-     * The scheduler overlooks the marker's deletion, so the waiting pods are replaced; see {@link NodeMarkers#wasKeptWaiting}. A Job's pod goes while the
+     * The scheduler of Kubernetes 1.34 overlooks the marker's deletion, so the waiting pods are replaced; see {@link NodeMarkers#wasKeptWaiting}. A Job's pod goes while the
      * hold still stands, because it must never run once its Job has stopped tracking it.
      */
     private void release(Pod marker) {
@@ -157,8 +160,7 @@ public record Holds(ApiReader reader, ApiWriter writer, DetachWait detach, Predi
                 writer.deleteUncounted(pod);
             }
         }
-        writer.forceDeleteGuarded(marker);
-        detach.cache().invalidate();
+        remove(marker);
         log.info("removed a hold pod=\"{}\" node={}", ObjectName.of(marker), marker.getSpec().getNodeName());
         List<Pod> waiting = unscheduled(marker).stream().filter(pod -> !NodeMarkers.belongsToJob(pod)).toList();
         waiting.forEach(writer::replaceUnschedulable);

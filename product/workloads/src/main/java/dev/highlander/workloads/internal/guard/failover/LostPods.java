@@ -13,12 +13,15 @@ import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.guard.storage.LateWrites;
+import dev.highlander.workloads.internal.pipeline.plan.LostNodeTolerations;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -35,7 +38,7 @@ import java.util.stream.Stream;
  * <li>Other pods on a silent node are removed once it is clear that this node alone is silent.
  * <li>A holder that still renews there is asked to hand over first, and only if a successor can run. If no node can take one, an autoscaler is asked for one.
  * <li>Nothing moves while most nodes are silent. A pod with {@link UnguardedWriters} is never removed.
- * <li>A pod with an unfenced volume is left alone until its node is out of service. It is not even deleted gracefully, as a ReplicaSet would replace it.
+ * <li>A pod with an unfenced volume is left alone until its node is out of service. It is neither deleted gracefully nor evicted, as a ReplicaSet would replace it.
  * <li>An ordinal that its StatefulSet would not replace is left to resume in place. So lost ordinals are replaced from the lowest up.
  * </ol>
  */
@@ -45,6 +48,22 @@ final class LostPods {
     /** Removes the lost pods that do not hold the lease. */
     static GuardPlan remove(GuardSnapshot snapshot, ObservedLease lease) {
         return lease.pods().stream().map(pod -> remove(snapshot, lease, pod)).reduce(GuardPlan.NONE, GuardPlan::and);
+    }
+
+    /** A ReplicaSet or a Job replaces a pod as soon as it is evicted, and the next one would write to the same unfenced volume. */
+    static GuardPlan keepUnfenced(GuardSnapshot snapshot) {
+        List<GuardAction> actions = new ArrayList<>();
+        for (Pod pod : snapshot.target().pods()) {
+            boolean replacedAtOnce = pod.getMetadata().getOwnerReferences().stream()
+                    .anyMatch(owner -> owner.getKind().equals("ReplicaSet") || owner.getKind().equals("Job"));
+            NodeView node = snapshot.nodes().of(pod).orElse(null);
+            if (replacedAtOnce && node != null && !node.isReady() && node.outOfService().isEmpty()
+                    && node.node().isPresent() && !new PodFacts(pod).ended() && snapshot.volumes().of(pod).isUnfenced()
+                    && LostNodeTolerations.areMissingIn(pod)) {
+                actions.add(new GuardAction.KeepPod(pod));
+            }
+        }
+        return GuardPlan.of(actions);
     }
 
     /** Asks the holder on a silent node to stop. */

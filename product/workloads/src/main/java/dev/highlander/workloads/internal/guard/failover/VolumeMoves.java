@@ -12,6 +12,7 @@ import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -66,7 +67,19 @@ final class VolumeMoves {
         return plan;
     }
 
-    /** The hold is usually there since the lost pod's removal. It is missing if somebody else has removed that pod, or the marker has gone or ended. */
+    /** Holds the successors of the pods on lost nodes back, whatever keeps the leader from removing those pods. */
+    static GuardPlan holdSuccessors(GuardSnapshot snapshot) {
+        List<GuardAction> holds = new ArrayList<>();
+        for (Pod pod : snapshot.target().pods()) {
+            if (snapshot.volumes().onLostNodes().contains(pod.getMetadata().getUid())) {
+                Hold.of(snapshot.target(), pod, snapshot.volumes().of(pod), pod.getSpec().getNodeName())
+                        .ifPresent(hold -> holds.add(new GuardAction.PlaceHold(hold, pod)));
+            }
+        }
+        return GuardPlan.of(holds);
+    }
+
+    /** The hold is usually there since the node's loss. It is missing if somebody has removed the lost pod before that, or the marker has gone or ended. */
     private static GuardPlan underHold(GuardSnapshot snapshot, Pod waiting, GuardPlan plan) {
         for (Volumes.Attachment attachment : snapshot.volumes().awaitedBy(waiting)) {
             if (attachment.holdsBack() && attachment.nodeLost()) {
@@ -74,7 +87,7 @@ final class VolumeMoves {
                         .of(snapshot.target(), waiting, snapshot.volumes().of(waiting), attachment.node().name())
                         .orElse(null);
                 if (hold != null && hold.requiredBy().isPresent()
-                        && !attachment.podNames().contains(hold.marker().getMetadata().getName())) {
+                        && attachment.podNames().stream().noneMatch(hold::hasName)) {
                     return plan.under(hold);
                 }
             }

@@ -5,6 +5,7 @@ import dev.highlander.workloads.internal.guard.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
 import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
+import dev.highlander.workloads.internal.guard.failover.placement.Nodes;
 import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.guard.storage.CsiVolume;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,11 +60,11 @@ final class VolumeReader {
         if (byPod.values().stream().flatMap(pod -> pod.volumes().stream()).anyMatch(ClassifiedVolume::isMovable)) {
             heartbeats.watch();
         }
-        return new Volumes(byPod, Map.of(), Set.of(), Map.of());
+        return new Volumes(byPod, Map.of(), Set.of(), Map.of(), Set.of());
     }
 
-    /** Adds where the volumes of waiting pods are attached, and which pods block a move. */
-    Volumes addAttachments(WorkloadKey key, List<ObservedLease> leases, Volumes volumes, Instant now) {
+    /** Adds where the volumes of waiting pods are attached, which pods block a move, and which are on lost nodes. */
+    Volumes addAttachments(WorkloadKey key, List<ObservedLease> leases, Volumes volumes, Nodes nodes, Instant now) {
         blockers.remove(key);
         Map<String, List<Volumes.Attachment>> awaited = new HashMap<>();
         Map<String, Volumes.AttachError> attachErrors = new HashMap<>();
@@ -84,7 +86,27 @@ final class VolumeReader {
             blockers.put(key, blocking);
         }
         return new Volumes(volumes.storage(), awaited,
-                blockers.values().stream().flatMap(Set::stream).collect(Collectors.toSet()), attachErrors);
+                blockers.values().stream().flatMap(Set::stream).collect(Collectors.toSet()), attachErrors,
+                onLostNodes(leases, volumes, nodes));
+    }
+
+    private Set<String> onLostNodes(List<ObservedLease> leases, Volumes volumes, Nodes nodes) {
+        Set<String> uids = new HashSet<>();
+        for (ObservedLease lease : leases) {
+            for (Pod pod : lease.pods()) {
+                String node = pod.getSpec().getNodeName();
+                if (node == null
+                        || disks(volumes.of(pod))
+                                .noneMatch(disk -> disk.isMovable() && !disk.refusesSecondAttachment())) {
+                    continue;
+                }
+                if (nodes.of(pod).filter(view -> !view.isReady()).isPresent()
+                        || (Volumes.areMountedBy(pod) && heartbeats.isOverdue(node))) {
+                    uids.add(pod.getMetadata().getUid());
+                }
+            }
+        }
+        return uids;
     }
 
     private List<Volumes.Attachment> awaitedBy(Pod waiting, PodStorage storage, ObservedLease lease, Instant now) {

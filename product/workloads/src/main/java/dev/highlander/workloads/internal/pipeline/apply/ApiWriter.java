@@ -352,8 +352,12 @@ public final class ApiWriter {
 
     /** Deletes a Job's unscheduled pod as the Job controller does when it suspends a Job: without its tracking finalizer, a pod counts as no failure. */
     public void deleteUncounted(Pod pod) {
-        patchPod(pod, finalizerPatch(pod, "batch.kubernetes.io/job-tracking", false));
+        removeFinalizer(pod, "batch.kubernetes.io/job-tracking");
         forceDeleteGuarded(pod);
+    }
+
+    public void removeFinalizer(Pod pod, String finalizer) {
+        patchPod(pod, finalizerPatch(pod, finalizer, false));
     }
 
     /** Asks a volume's driver to detach it. The attachment stays until the driver has removed its finalizer. */

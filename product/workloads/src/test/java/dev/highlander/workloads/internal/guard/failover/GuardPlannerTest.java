@@ -457,7 +457,7 @@ class GuardPlannerTest {
         return new Volumes(pods.stream().collect(Collectors.toMap(pod -> pod.getMetadata().getUid(),
                 pod -> classifier.classify(PodVolume.of(pod.getSpec()).stream()
                         .map(each -> each.claim().isPresent() ? each.boundTo(bound) : each).toList()))),
-                Map.of(), Set.of(), Map.of());
+                Map.of(), Set.of(), Map.of(), Set.of());
     }
 
     private static Pod pod(String name, String node, String spec) {

@@ -39,6 +39,7 @@ import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -87,9 +88,7 @@ class HoldsTest {
             return action.run();
         }
     }, WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true));
-    private boolean workloadExists = true;
-    private final Holds holds = new Holds(new ApiReader(client), api, detach, _ -> workloadExists, List::of,
-            time.clock());
+    private final Holds holds = new Holds(new ApiReader(client), api, detach, time.clock());
     /** The leader's writes in their order, each as its method and path. */
     private final List<String> writes = new CopyOnWriteArrayList<>();
     private volatile String forbidden = "none";
@@ -155,8 +154,8 @@ class HoldsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"detach", "deleted node", "out of service", "deleted workload"})
-    void aHoldStaysUntilTheDiskIsSafeOrItsWorkloadIsGone(String end) {
+    @ValueSource(strings = {"detach", "deleted node", "out of service"})
+    void aHoldStaysUntilTheDiskIsSafe(String end) {
         attach(MAY_ATTACH_TWICE);
         Pod marker = place();
         reportNode("Unknown", false);
@@ -165,11 +164,58 @@ class HoldsTest {
         switch (end) {
             case "detach" -> other.raw(VolumeAttachment.path(disk, NODE), "DELETE", Map.of());
             case "deleted node" -> other.nodes().withName(NODE).delete();
-            case "out of service" -> taintOutOfService();
-            default -> workloadExists = false;
+            default -> taintOutOfService();
         }
 
         assertThat(staysAfter(ClusterCache.FRESH, marker)).isFalse();
+    }
+
+    @Test
+    void aDeletedHoldGoesOnlyWhenItsReplacementStands() {
+        attach(MAY_ATTACH_TWICE);
+        other.resource(place()).withGracePeriod(0).delete();
+        Pod deleted = other.pods().withName("hold").require();
+
+        forbidden = "POST /api/v1/namespaces/default/pods";
+        assertThat(staysAfter(ClusterCache.FRESH, deleted)).isTrue();
+
+        forbidden = "none";
+        assertThat(staysAfter(ClusterCache.FRESH, deleted)).isFalse();
+        assertThat(holds.place(hold())).isEmpty();
+        assertThat(other.pods().list().getItems()).singleElement().matches(Hold::isProtected)
+                .satisfies(marker -> assertThat(marker.getSpec().getNodeName()).isEqualTo(NODE))
+                .extracting(NodeMarkers::termOf).isEqualTo(NodeMarkers.termOf(deleted));
+    }
+
+    @Test
+    void aHoldDoesNotKeepItsNamespaceFromBeingDeleted() {
+        attach(MAY_ATTACH_TWICE);
+        create("{apiVersion: v1, kind: Namespace, metadata: {name: team}}");
+        other.resource(new ServiceAccountBuilder().withNewMetadata().withNamespace("team").withName("default")
+                .endMetadata().build()).serverSideApply();
+        Pod marker = other.resource(new PodBuilder(hold().marker()).editMetadata().withNamespace("team").endMetadata()
+                .build()).create();
+        other.namespaces().withName("team").delete();
+        other.resource(marker).withGracePeriod(0).delete();
+
+        Outcome _ = holds.reconcile(other.resource(marker).require());
+
+        assertThat(other.pods().inNamespace("team").list().getItems()).isEmpty();
+    }
+
+    @Test
+    void aHoldOfTheLastReleaseIsReplacedByOneThatHasAFinalizerAndNoOwner() {
+        attach(MAY_ATTACH_TWICE);
+        HasMetadata role = other
+                .resource("---\n{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: read}}")
+                .create();
+        Pod old = new PodBuilder(hold().marker()).editMetadata().withFinalizers().endMetadata().build();
+        old.addOwnerReference(role);
+
+        assertThat(staysAfter(ClusterCache.FRESH, other.resource(old).create())).isFalse();
+
+        assertThat(other.pods().list().getItems()).singleElement().matches(Hold::isProtected)
+                .satisfies(marker -> assertThat(marker.getMetadata().getOwnerReferences()).isEmpty());
     }
 
     @ParameterizedTest
@@ -185,7 +231,7 @@ class HoldsTest {
 
         assertThat(staysAfter(ClusterCache.FRESH, hold)).isFalse();
 
-        assertThat(writes.indexOf("DELETE /api/v1/namespaces/default/pods/hold")).isEqualTo(markers);
+        assertThat(writes.indexOf("PATCH /api/v1/namespaces/default/pods/hold")).isEqualTo(markers);
         assertThat(other.pods().withLabel(InjectedMarks.LOST_NODE, "true").list().getItems()).hasSize(markers)
                 .allSatisfy(marker -> {
                     assertThat(marker.getSpec().getNodeName()).isEqualTo(NODE);
@@ -246,7 +292,8 @@ class HoldsTest {
     private Optional<Fault> failOver() {
         Pod lost = createUser();
         Hold hold = hold();
-        Pod marker = new PodBuilder(hold.marker()).editMetadata().withName("lost-node").endMetadata().build();
+        Pod marker = new PodBuilder(hold.marker()).editMetadata().withName("lost-node").withFinalizers().endMetadata()
+                .build();
         Volumes.Attachment attachment = new Volumes.Attachment(hold.disks().getFirst(),
                 cache.node(NODE, Duration.ZERO), true, disk, true, Optional.empty(), List.of(), Set.of(), true);
         WorkloadMemory memory = new WorkloadMemory();
@@ -267,6 +314,7 @@ class HoldsTest {
                 metadata:
                   name: hold
                   namespace: default
+                  finalizers: [highlander.plexobject.io/hold]
                   labels: {%s: hold}
                   annotations: {%s: guard.deployment.db, highlander.plexobject.io/disks: '%s'}
                 spec:

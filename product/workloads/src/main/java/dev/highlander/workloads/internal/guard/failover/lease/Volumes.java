@@ -23,10 +23,11 @@ import java.util.Set;
  * @param awaited for a pod that waits for its volumes, where else they are attached; an unscheduled pod has entries only while it is held back
  * @param blockingMove the pods that keep a volume on a lost node while another pod waits for it
  * @param attachErrors for a scheduled pod that waits for its volumes, the first that its own node fails to attach
+ * @param onLostNodes the pods on lost nodes that have a disk which moves, and whose driver may attach it to a second node
  */
 public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachment>> awaited,
-        Set<String> blockingMove, Map<String, AttachError> attachErrors) {
-    public static final Volumes NONE = new Volumes(Map.of(), Map.of(), Set.of(), Map.of());
+        Set<String> blockingMove, Map<String, AttachError> attachErrors, Set<String> onLostNodes) {
+    public static final Volumes NONE = new Volumes(Map.of(), Map.of(), Set.of(), Map.of(), Set.of());
 
     /** A volume, and its VolumeAttachment that has the driver's error. */
     public record AttachError(PodVolume volume, VolumeAttachment object) {}
