@@ -15,6 +15,7 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
+import dev.highlander.workloads.internal.pipeline.plan.LostNodeTolerations;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -266,6 +267,14 @@ public final class ApiWriter {
         patchPod(pod, patch);
     }
 
+    /** See {@link LostNodeTolerations}. */
+    public void tolerateLostNode(Pod pod) {
+        ObjectNode patch = JSON.objectNode();
+        ArrayNode tolerations = patch.putObject("spec").putArray("tolerations");
+        LostNodeTolerations.of(pod).forEach(toleration -> tolerations.add(tree(toleration)));
+        patchPod(pod, patch);
+    }
+
     public Pod removeLegacyFinalizer(Pod pod) {
         return patch(pod, finalizerPatch(pod, Marks.LEGACY_POD_FINALIZER, false));
     }
@@ -343,8 +352,12 @@ public final class ApiWriter {
 
     /** Deletes a Job's unscheduled pod as the Job controller does when it suspends a Job: without its tracking finalizer, a pod counts as no failure. */
     public void deleteUncounted(Pod pod) {
-        patchPod(pod, finalizerPatch(pod, "batch.kubernetes.io/job-tracking", false));
+        removeFinalizer(pod, "batch.kubernetes.io/job-tracking");
         forceDeleteGuarded(pod);
+    }
+
+    public void removeFinalizer(Pod pod, String finalizer) {
+        patchPod(pod, finalizerPatch(pod, finalizer, false));
     }
 
     /** Asks a volume's driver to detach it. The attachment stays until the driver has removed its finalizer. */
