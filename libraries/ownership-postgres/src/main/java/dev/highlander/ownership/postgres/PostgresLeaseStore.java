@@ -40,20 +40,18 @@ import org.slf4j.LoggerFactory;
  *     that lagged grants nothing for one TTL, and may then reissue epochs, which a fence detects
  *     ({@link dev.highlander.ownership.EpochRegression}).
  * <li>Candidates learn of a release by {@code NOTIFY}.
- * <li>Each store keeps a session with an advisory lock. From PostgreSQL 15, a candidate ends a dead process's leases
- *     about {@code sessionGrace} after its death, but only if the server reports that the client disconnected. Leases
- *     expire by time instead after a restart of the server, if the server may have ended the session, behind a pooler
- *     or proxy, if they are longer than a minute, and during a partition or pause.
- * <li>One risk remains: a middlebox that resets the connection of a paused or partitioned process. That process may
- *     then believe in its lease until its deadline while another holds it, and only the fence rejects its writes. Turn
- *     the session watch off to exclude this.
+ * <li>A dead process's leases end when they expire. With the {@linkplain PostgresLeaseStoreConfig.Builder#sessionWatch
+ *     session watch}, each store keeps a session with an advisory lock. From PostgreSQL 15, a candidate then ends a dead
+ *     process's leases about {@code sessionGrace} after its death, but only if the server reports that the client
+ *     disconnected. Leases still expire by time after a restart of the server, if the server may have ended the session,
+ *     behind a pooler or proxy, if they are longer than a minute, and during a partition or pause.
  * </ol>
  *
  * <p>The Go controller, k8-highlander, can share the table: the two exclude each other, and epochs keep growing.
  *
  * <p>The store connects in the background, and its first requests wait for that attempt and one retry. It opens
  * {@linkplain PostgresLeaseStoreConfig.Builder#connections connections} of its own. On the application's
- * {@linkplain PostgresLeaseStoreConfig#using data source}, points 4 to 6 do not apply: candidates poll, and leases end
+ * {@linkplain PostgresLeaseStoreConfig#using data source}, points 4 and 5 do not apply: candidates poll, and leases end
  * only by time.
  */
 public final class PostgresLeaseStore implements JdbcLeaseStore {

@@ -200,7 +200,7 @@ public final class PostgresLeaseStoreConfig {
         private Duration connectTimeout = Duration.ofSeconds(3);
         private Duration heartbeat = Duration.ofSeconds(5);
         private Duration pollInterval = Duration.ofMillis(500);
-        private boolean sessionWatch = true;
+        private boolean sessionWatch;
         private boolean restartWait = FailoverWait.restartWaitByDefault();
         private Duration sessionGrace = Duration.ofMillis(50);
         private int watchedSessions = 4;
@@ -287,8 +287,10 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * Sets whether a dead process's leases end as soon as the server detects its disconnection; true by default.
-         * Otherwise they end only by expiry.
+         * Sets whether a dead process's leases end as soon as the server detects its disconnection; false by default,
+         * so that they end only by expiry. Turn it on only if a fence checks every write: the server cannot tell a
+         * death from a connection that a firewall has reset, and then two processes own the lease until the first one's
+         * deadline.
          */
         public Builder sessionWatch(boolean value) {
             sessionWatch = value;

@@ -92,7 +92,7 @@ class FailoverTest {
         String database = server.database();
         LocalFence fence = new LocalFence();
         fence.require(LEASE, new Epoch(7));
-        try (PostgresLeaseStore store = server.open(database);
+        try (PostgresLeaseStore store = server.openWatching(database);
                 Elector elector = Elector.runWhileOwner(ElectorConfig.builder("service", "ann").ttl(TTL).build(),
                         ElectorContext.of(store, Server.TIME).withFence(fence), ownership -> {})) {
             await().until(() -> elector.status().state() == ElectorState.REGRESSED);
@@ -107,7 +107,8 @@ class FailoverTest {
         LeaseName other = LeaseName.of("other");
         HolderId bob = HolderId.of("bob", "1");
         String tied = "select key from leader_locks where session is not null";
-        try (PostgresLeaseStore first = server.open(database); PostgresLeaseStore second = server.open(database)) {
+        try (PostgresLeaseStore first = server.openWatching(database);
+                PostgresLeaseStore second = server.openWatching(database)) {
             Server.call(first.acquire(LEASE, HolderId.of("ann", "1"), TTL));
             assertThat(Server.call(second.acquire(LEASE, bob, TTL))).isInstanceOf(LeaseAnswer.Held.class);
             await().until(() -> server.query(database, "select id from leader_sessions").size() == 2);

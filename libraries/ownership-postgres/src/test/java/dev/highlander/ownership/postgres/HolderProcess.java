@@ -67,7 +67,8 @@ final class HolderProcess implements AutoCloseable {
     public static void main(String[] arguments) throws InterruptedException {
         SystemTime time = new SystemTime("timer");
         PostgresLeaseStore store = PostgresLeaseStore
-                .open(PostgresLeaseStoreConfig.builder(arguments[0]).restartWait(false).build(), time);
+                .open(PostgresLeaseStoreConfig.builder(arguments[0]).restartWait(false).sessionWatch(true).build(),
+                        time);
         Elector elector = Elector.runWhileOwner(
                 ElectorConfig.builder(arguments[1], "process").ttl(Duration.parse(arguments[2])).build(),
                 Surroundings.of(store, time), ownership -> {

@@ -180,6 +180,7 @@ class SchemaTest {
     }
 
     private PostgresLeaseStoreConfig as(String role) {
-        return PostgresLeaseStoreConfig.of(server.url(database).replace("postgres@", role + "_" + database + "@"));
+        return PostgresLeaseStoreConfig.builder(server.url(database).replace("postgres@", role + "_" + database + "@"))
+                .sessionWatch(true).build();
     }
 }

@@ -48,6 +48,10 @@ final class Server extends PostgresServer {
         return open(database, config -> config);
     }
 
+    PostgresLeaseStore openWatching(String database) {
+        return open(database, config -> config.sessionWatch(true));
+    }
+
     PostgresLeaseStore open(String database, UnaryOperator<PostgresLeaseStoreConfig.Builder> config) {
         return PostgresLeaseStore.open(config.apply(PostgresLeaseStoreConfig.builder(url(database))).build(), TIME);
     }

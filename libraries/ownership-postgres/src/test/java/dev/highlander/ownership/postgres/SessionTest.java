@@ -46,7 +46,7 @@ class SessionTest {
 
     @Test
     void theLeaseOfAKilledProcessIsTakenLongBeforeItExpires() throws Exception {
-        try (PostgresLeaseStore store = server.open(database);
+        try (PostgresLeaseStore store = server.openWatching(database);
                 HolderProcess holder = HolderProcess.start(server.url(database), LEASE, LONG);
                 Elector waiting = elector(store, "waiting", LONG)) {
             awaitWatched(database);
@@ -61,12 +61,24 @@ class SessionTest {
         }
     }
 
+    /** To the server, a firewall that resets the connections of a live owner looks just like this. */
+    @Test
+    void byDefaultACandidateWaitsForTheExpiryWhenTheOwnersConnectionsEnd() throws Exception {
+        try (PostgresLeaseStore store = server.open(database);
+                HolderProcess holder = HolderProcess.start(server.url(database), LEASE, LONG);
+                Elector waiting = elector(store, "waiting", LONG)) {
+            holder.kill();
+
+            assertThat(waiting.await(ofSeconds(2))).isEmpty();
+        }
+    }
+
     @Test
     void aProcessThatStartsAfterItsPredecessorWasKilledNeedNotWaitEither() throws Exception {
         try (HolderProcess holder = HolderProcess.start(server.url(database), LEASE, LONG)) {
             holder.kill();
         }
-        try (PostgresLeaseStore store = server.open(database); Elector next = elector(store, "next", LONG)) {
+        try (PostgresLeaseStore store = server.openWatching(database); Elector next = elector(store, "next", LONG)) {
             assertThat(next.await(ofSeconds(20))).isPresent();
         }
     }
@@ -74,7 +86,7 @@ class SessionTest {
     @Test
     void pausedProcessKeepsLeaseUntilItExpires() throws Exception {
         Duration ttl = ofSeconds(4);
-        try (PostgresLeaseStore store = server.open(database);
+        try (PostgresLeaseStore store = server.openWatching(database);
                 HolderProcess holder = HolderProcess.start(server.url(database), LEASE, ttl);
                 Elector waiting = elector(store, "waiting", ttl)) {
             awaitWatched(database);
@@ -95,8 +107,8 @@ class SessionTest {
 
     @Test
     void aSessionThatAnAdministratorEndsIsNoDeath() {
-        try (PostgresLeaseStore holding = server.open(database);
-                PostgresLeaseStore other = server.open(database);
+        try (PostgresLeaseStore holding = server.openWatching(database);
+                PostgresLeaseStore other = server.openWatching(database);
                 Elector owner = elector(holding, "owner", LONG)) {
             assertThat(owned(owner)).isEqualTo(new Epoch(1));
             awaitSessions(database, 2);
@@ -124,8 +136,8 @@ class SessionTest {
     @Test
     void sessionKilledByServerDoesNotFreeLease() throws IOException {
         // The holder's own sockets are cut as by a server's administrator, and it finds no way back: only time ends its lease.
-        try (PostgresLeaseStore other = server.open(database)) {
-            PostgresLeaseStore holding = server.open(database);
+        try (PostgresLeaseStore other = server.openWatching(database)) {
+            PostgresLeaseStore holding = server.openWatching(database);
             LeaseName lease = LeaseName.of(LEASE);
             assertThat(Server.call(other.read(lease)).isFree()).isTrue();
             awaitSessions(database, 2);
@@ -152,8 +164,8 @@ class SessionTest {
     @Test
     void aStoreThatIsClosedInOrderIsNoDeath() {
         LeaseName lease = LeaseName.of(LEASE);
-        try (PostgresLeaseStore other = server.open(database)) {
-            PostgresLeaseStore holding = server.open(database);
+        try (PostgresLeaseStore other = server.openWatching(database)) {
+            PostgresLeaseStore holding = server.openWatching(database);
             Server.call(holding.acquire(LeaseName.of("first"), HolderId.of("owner", "1"), LONG));
             awaitSessions(database, 2);
             Server.call(holding.acquire(lease, HolderId.of("owner", "1"), LONG));
@@ -178,8 +190,8 @@ class SessionTest {
     void aRestartOfTheServerIsNoDeath(@TempDir Path folder) throws IOException {
         try (Server own = Server.in(folder)) {
             String name = own.database();
-            try (PostgresLeaseStore holding = own.open(name);
-                    PostgresLeaseStore other = own.open(name);
+            try (PostgresLeaseStore holding = own.openWatching(name);
+                    PostgresLeaseStore other = own.openWatching(name);
                     Elector owner = elector(holding, "owner", LONG)) {
                 owned(owner);
                 awaitSessions(own, name, 2);
@@ -217,7 +229,8 @@ class SessionTest {
                 assertThat(own.query(name, "select pg_postmaster_start_time()").getFirst())
                         .as("only its processes began anew").isEqualTo(before);
 
-                try (PostgresLeaseStore other = own.open(name); Elector waiting = elector(other, "waiting", LONG)) {
+                try (PostgresLeaseStore other = own.openWatching(name);
+                        Elector waiting = elector(other, "waiting", LONG)) {
                     assertThat(waiting.await(ofSeconds(2))).isEmpty();
                     assertThat(own.query(name, "select highlander_end_session_1(session) from leader_locks"))
                             .containsExactly("unknown");
@@ -234,7 +247,8 @@ class SessionTest {
         logger.addAppender(heard);
         try (TcpProxy proxy = new TcpProxy(server.port());
                 PostgresLeaseStore store = PostgresLeaseStore.open(PostgresLeaseStoreConfig
-                        .of("postgres://postgres@127.0.0.1:" + proxy.port() + "/" + database), Server.TIME)) {
+                        .builder("postgres://postgres@127.0.0.1:" + proxy.port() + "/" + database).sessionWatch(true)
+                        .build(), Server.TIME)) {
             LeaseName lease = LeaseName.of(LEASE);
             HolderId ann = HolderId.of("ann", "1");
             Server.call(store.acquire(lease, ann, LONG));
@@ -257,8 +271,8 @@ class SessionTest {
     }
 
     @Test
-    void withTheWatchSwitchedOffNothingIsRecorded() {
-        try (PostgresLeaseStore store = server.open(database, config -> config.sessionWatch(false))) {
+    void byDefaultNoLeaseIsTiedToASession() {
+        try (PostgresLeaseStore store = server.open(database)) {
             Server.call(store.acquire(LeaseName.of(LEASE), HolderId.of("ann", "1"), LONG));
             await().atMost(ofSeconds(20)).until(store::isConnected);
 
@@ -269,7 +283,7 @@ class SessionTest {
 
     @Test
     void leasesLongerThanAMinuteAreEndedByTimeAlone() {
-        try (PostgresLeaseStore store = server.open(database)) {
+        try (PostgresLeaseStore store = server.openWatching(database)) {
             Server.call(store.read(LeaseName.of(LEASE)));
             awaitSessions(database, 1);
             HolderId ann = HolderId.of("ann", "1");

@@ -139,7 +139,7 @@ class TlsTest {
     @Test
     void aStoreWorksOverAUnixSocket() {
         PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(settings("user=postgres host=" + folder))
-                .answerTimeout(Duration.ofSeconds(20)).build();
+                .sessionWatch(true).answerTimeout(Duration.ofSeconds(20)).build();
         try (PostgresLeaseStore store = PostgresLeaseStore.open(config, Server.TIME)) {
             assertThat(Server.call(store.acquire(LeaseName.of("a"), HolderId.of("ann", "1"), Duration.ofMinutes(1))))
                     .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
