@@ -101,7 +101,7 @@ final class LeaseStores {
             throw new IllegalStateException("highlander.store: the leases are kept with Lettuce, which is missing; add"
                     + " io.lettuce:lettuce-core; an application on Jedis keeps it with spring.data.redis.client-type=jedis");
         }
-        return RedisSettings.open(context, properties.redis().keyPrefix(), startup.restartWait(), time);
+        return RedisSettings.open(context, properties.redis(), startup.restartWait(), time);
     }
 
     /** Takes and releases a lease, unless the timeout is zero. That also creates a database's tables. */

@@ -43,7 +43,8 @@ final class RedisSettings {
         return context.getBean(RedisConnectionFactory.class) instanceof LettuceConnectionFactory;
     }
 
-    static LeaseStore open(ApplicationContext context, String keyPrefix, boolean restartWait, TimeSource time) {
+    static LeaseStore open(ApplicationContext context, HighlanderProperties.Redis properties, boolean restartWait,
+            TimeSource time) {
         RedisConnectionFactory factory = context.getBean(RedisConnectionFactory.class);
         List<RedisLeaseStoreConfig.Builder> servers = of(factory);
         String bundle = context.getEnvironment().getProperty("spring.data.redis.ssl.bundle", "");
@@ -52,8 +53,12 @@ final class RedisSettings {
             SslManagerBundle managers = context.getBean(SslBundles.class).getBundle(bundle).getManagers();
             servers.forEach(server -> server.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory()));
         }
+        Integer replicas = properties.replicas();
+        if (replicas != null) {
+            servers.forEach(server -> server.replicas(replicas));
+        }
         List<RedisLeaseStoreConfig> configs = servers.stream()
-                .map(server -> server.keyPrefix(keyPrefix).restartWait(restartWait).build())
+                .map(server -> server.keyPrefix(properties.keyPrefix()).restartWait(restartWait).build())
                 .toList();
         return configs.size() == 1 ? RedisLeaseStore.open(configs.getFirst(), time) : primaryAmong(configs, time);
     }

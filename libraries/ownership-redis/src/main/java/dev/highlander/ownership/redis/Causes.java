@@ -60,4 +60,19 @@ final class Causes {
         return cause instanceof IOException
                 || (cause instanceof RedisException && !(cause instanceof RedisCommandExecutionException));
     }
+
+    /** Whether a failure is a server's lasting refusal of a command. */
+    static boolean isRefusal(Throwable failure) {
+        Throwable cause = of(failure);
+        String error = String.valueOf(cause.getMessage());
+        return cause instanceof RedisCommandExecutionException
+                && (error.startsWith("NOPERM") || error.startsWith("ERR"));
+    }
+
+    /** Passes on any failure but a {@linkplain #isRefusal refusal}. */
+    static void requireRefusal(Throwable failure) {
+        if (!isRefusal(failure)) {
+            throw new CompletionException(of(failure));
+        }
+    }
 }

@@ -13,8 +13,10 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.resource.ClientResources;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Connects to the nodes of a Redis Cluster. One subscription is enough, because the cluster forwards each published
@@ -23,6 +25,8 @@ import java.util.concurrent.CompletionStage;
 final class ClusterServers implements Servers {
     private final ClientResources resources;
     private final RedisClusterClient client;
+    /** By slot. */
+    private final Map<Integer, Integer> hashTags = new ConcurrentHashMap<>();
 
     ClusterServers(ClientResources resources, ClusterClientOptions options, List<RedisURI> uris) {
         this.resources = resources;
@@ -56,6 +60,14 @@ final class ClusterServers implements Servers {
     public String node(int group) {
         RedisClusterNode node = client.getPartitions().getPartitionBySlot(group);
         return node == null ? "" : node.getNodeId();
+    }
+
+    /** The key is in the node's lowest slot, which a promoted replica takes over. */
+    @Override
+    public String keyOnNode(String name, int group) {
+        RedisClusterNode node = client.getPartitions().getPartitionBySlot(group);
+        int slot = node == null ? group : node.getSlots().getFirst();
+        return name + ":{" + hashTags.computeIfAbsent(slot, ClusterServers::hashTagOf) + "}";
     }
 
     @Override
@@ -94,6 +106,15 @@ final class ClusterServers implements Servers {
     @Override
     public void close() {
         Connecting.shutDown(client, resources);
+    }
+
+    /** The lowest number that hashes to a slot. */
+    private static int hashTagOf(int slot) {
+        int tag = 0;
+        while (SlotHash.getSlot(Integer.toString(tag)) != slot) {
+            tag++;
+        }
+        return tag;
     }
 
     private static StatefulRedisClusterConnection<String, String> cluster(

@@ -51,8 +51,8 @@ final class Gatherer implements AutoCloseable {
 
     private volatile boolean answering = true;
 
-    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, Promotions promotions, IoThreads ioThreads,
-            LeaseScript script,
+    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, Promotions promotions, Replicas replicas,
+            IoThreads ioThreads, LeaseScript script,
             RedisLeaseStoreConfig config, TimeSource time, Runnable demoted) {
         this.demoted = demoted;
         this.link = link;
@@ -61,7 +61,7 @@ final class Gatherer implements AutoCloseable {
         this.ioThreads = ioThreads;
         this.script = script;
         this.time = time;
-        calls = new ScriptCalls(servers, script, config);
+        calls = new ScriptCalls(servers, script, replicas, config);
         timeout = config.commandTimeout();
         gather = config.gather();
         where = "redis '" + config.address() + "'";

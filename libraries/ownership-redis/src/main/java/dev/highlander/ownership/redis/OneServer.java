@@ -66,6 +66,11 @@ final class OneServer implements Servers {
     }
 
     @Override
+    public String keyOnNode(String name, int group) {
+        return name;
+    }
+
+    @Override
     public List<Integer> oneGroupOfEachNode() {
         return List.of(0);
     }

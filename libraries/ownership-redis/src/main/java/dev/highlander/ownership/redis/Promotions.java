@@ -9,7 +9,6 @@ import io.lettuce.core.api.StatefulConnection;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * <li>The first process that notices a promotion writes a key with the server's new id. The key's age tells the other
  *     processes how long ago that was.
  * <li>For any other server, the wait counts from its start, because it may be empty or have loaded an old snapshot.
- *     Only an append-only file keeps the latest grants. If the server has one, a key records when it first started with
- *     that file.
+ *     Even an append-only file lacks the last second's grants after a power cut, unless {@code appendfsync} is changed.
  * <li>If the client reconnected during a call and reached another server, the call fails.
  * </ol>
  */
@@ -110,10 +108,11 @@ final class Promotions {
     private CompletionStage<Server> examine(StatefulConnection<String, String> connection, int group) {
         return servers.commands(connection, group, true).thenCompose(commands -> commands.info())
                 .exceptionally(failure -> {
-                    requireRefusal(failure);
+                    Causes.requireRefusal(failure);
                     if (!refusalLogged.getAndSet(true)) {
                         log.warn("store={} event=not-permitted command=INFO reason='{}'"
-                                + " effect='a restart, or a failover to a lagging replica, is not waited out'", where,
+                                + " effect='a restart or a failover is not waited out, and no replica is counted'",
+                                where,
                                 Causes.text(failure));
                     }
                     return "";
@@ -122,7 +121,7 @@ final class Promotions {
                         throw new RedisCommandExecutionException("READONLY the server is a replica");
                     }
                     return info.getOrDefault("master_replid2", "0").matches("0+")
-                            ? started(connection, info)
+                            ? CompletableFuture.completedFuture(started(info))
                             : promoted(connection, info.getOrDefault("master_replid", "unknown"));
                 });
     }
@@ -131,31 +130,22 @@ final class Promotions {
         Server server = known.get(id);
         return server != null
                 ? CompletableFuture.completedFuture(server)
-                : age(connection, id, Duration.ZERO)
+                : age(connection, id)
                         .thenApply(age -> known.computeIfAbsent(id, key -> noticed(id, age)));
     }
 
-    private CompletionStage<Server> started(StatefulConnection<String, String> connection, Map<String, String> info) {
+    private Server started(Map<String, String> info) {
         String id = info.get("run_id");
         if (!restartWait || id == null) {
-            return CompletableFuture.completedFuture(settled);
+            return settled;
         }
-        Server server = known.get(id);
-        if (server != null) {
-            return CompletableFuture.completedFuture(server);
-        }
-        Duration uptime = uptime(info);
-        // In a cluster the key may be on another node, and says nothing about this one.
-        CompletionStage<Duration> withData = "1".equals(info.get("aof_enabled"))
-                && !"1".equals(info.get("cluster_enabled"))
-                        ? age(connection, "first-start", uptime)
-                        : CompletableFuture.completedFuture(uptime);
-        return withData.thenApply(elapsed -> known.computeIfAbsent(id, key -> {
-            FailoverWait.logRestart(log, where, elapsed);
-            return elapsed.compareTo(FailoverWait.LONGEST) < 0
-                    ? new Server(id, FailoverWait.Cause.RESTART, time.nanos() - elapsed.toNanos())
+        return known.computeIfAbsent(id, key -> {
+            Duration uptime = uptime(info);
+            FailoverWait.logRestart(log, where, uptime);
+            return uptime.compareTo(FailoverWait.LONGEST) < 0
+                    ? new Server(id, FailoverWait.Cause.RESTART, time.nanos() - uptime.toNanos())
                     : settled;
-        }));
+        });
     }
 
     /**
@@ -172,19 +162,19 @@ final class Promotions {
                 Math.clamp((Long.parseLong(seconds) - 1) * 1000 + millisOfSecond, 0, FailoverWait.LONGEST.toMillis()));
     }
 
-    /** The age of a key, which is created with the age {@code initial} if it is missing. */
-    private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id, Duration initial) {
+    /** The age of a key, which is created if it is missing. */
+    private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id) {
         String key = markPrefix + id;
         return servers.commands(connection, servers.group(key), false)
                 .thenCompose(
-                        commands -> commands.set(key, "mark", SetArgs.Builder.nx().px(MARK_MILLIS - initial.toMillis()))
+                        commands -> commands.set(key, "mark", SetArgs.Builder.nx().px(MARK_MILLIS))
                                 .thenCompose(ignored -> commands.pttl(key)))
                 .thenApply(
-                        left -> Duration.ofMillis(Math.max(initial.toMillis(), left < 0 ? 0 : MARK_MILLIS - left - 1)))
+                        left -> Duration.ofMillis(Math.max(0, left < 0 ? 0 : MARK_MILLIS - left - 1)))
                 .exceptionally(failure -> {
-                    requireRefusal(failure);
+                    Causes.requireRefusal(failure);
                     log.warn("store={} key={} event=not-permitted reason='{}'", where, key, Causes.text(failure));
-                    return initial;
+                    return Duration.ZERO;
                 });
     }
 
@@ -194,15 +184,5 @@ final class Promotions {
                     elapsed);
         }
         return new Server(id, FailoverWait.Cause.FAILOVER, time.nanos() - elapsed.toNanos());
-    }
-
-    /** Passes on any failure but a server's lasting refusal of a command. */
-    private static void requireRefusal(Throwable failure) {
-        Throwable cause = Causes.of(failure);
-        String error = String.valueOf(cause.getMessage());
-        if (!(cause instanceof RedisCommandExecutionException
-                && (error.startsWith("NOPERM") || error.startsWith("ERR")))) {
-            throw new CompletionException(cause);
-        }
     }
 }

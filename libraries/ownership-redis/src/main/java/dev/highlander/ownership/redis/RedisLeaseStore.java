@@ -43,16 +43,18 @@ import org.slf4j.LoggerFactory;
  * {@code highlander-leader-lock:<tenant>}. Each side renews and deletes only a value with its own id. A Go controller's
  * lock is reported with the token {@value LeaseScript#FOREIGN_TOKEN}. It has no epoch, so its writes are not fenced.
  *
- * <p><strong>Replication is asynchronous.</strong> A failover may lose an acknowledged grant. The new primary therefore
- * grants nothing for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second holder
- * of the same one, and the elector reports an {@code EpochRegression}. {@link RedisLeaseStoreConfig.Builder#replicas}
- * makes this rare, but not impossible. {@code docs/libraries/ownership-redis.md} lists the server settings.
+ * <p>A grant or renewal waits for half of the {@linkplain RedisLeaseStoreConfig.Builder#replicas replicas}, so a primary
+ * that is cut off from them stops granting. A promoted replica may be one of the other half. It therefore grants nothing
+ * for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second holder of the same one,
+ * and the elector reports an {@code EpochRegression}. {@code docs/libraries/ownership-redis.md} lists the server settings.
  *
  * <p>While Redis is unreachable, requests fail at once. One that was already sent fails after the command timeout.
  */
 public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     /** Long enough for a new socket to have become a connection. */
     private static final Duration EXAMINE_AFTER = Duration.ofSeconds(1);
+    /** As often as a sentinel asks a primary for its replicas. */
+    private static final Duration COUNT_REPLICAS_EVERY = Duration.ofSeconds(10);
     /** Enough names to hit any one of the 16,384 slots. */
     private static final int NAMES_TRIED = 300_000;
 
@@ -60,6 +62,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     private final LeaseScript script;
     private final Servers servers;
     private final Promotions promotions;
+    private final Replicas replicas;
     private final IoThreads ioThreads = new IoThreads();
     private final Link<StatefulConnection<String, String>> link;
     private final Gatherer gatherer;
@@ -72,6 +75,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
         this.time = time;
         servers = Connecting.servers(config, this::connecting, () -> starting);
         promotions = new Promotions(servers, config, time);
+        replicas = new Replicas(servers, config, time);
         Delay backoff = Connecting.backoff();
         String where = "redis '" + config.address() + "'";
         ServerAdvice advice = new ServerAdvice(where);
@@ -80,7 +84,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
             advice.look(servers.info(connection));
         }, time, backoff, LoggerFactory.getLogger(Link.class));
         script = new LeaseScript(config);
-        gatherer = new Gatherer(link, servers, promotions, ioThreads, script, config, time,
+        gatherer = new Gatherer(link, servers, promotions, replicas, ioThreads, script, config, time,
                 this::findPrimary);
         wakeUps = new WakeUps(servers, config.channel(), where, time);
         sentinels = new SentinelWatch(servers, config, time, this::findPrimary);
@@ -99,6 +103,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
             RedisLeaseStore store = new RedisLeaseStore(config, time);
             store.link.open();
             store.sentinels.open();
+            store.countReplicasAfter(EXAMINE_AFTER);
             return store;
         } catch (LinkageError e) {
             throw new IllegalStateException("redis: the Lettuce and Netty on the class path do not work together (" + e
@@ -185,6 +190,7 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     private void connecting(Channel channel) {
         ioThreads.add(channel.eventLoop());
         promotions.connecting();
+        replicas.connecting();
         if (!closed) {
             time.after(EXAMINE_AFTER, () -> {
                 StatefulConnection<String, String> connection = link.now();
@@ -193,6 +199,19 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
                 }
             });
         }
+    }
+
+    private void countReplicasAfter(Duration delay) {
+        time.after(delay, () -> {
+            if (closed) {
+                return;
+            }
+            countReplicasAfter(COUNT_REPLICAS_EVERY);
+            StatefulConnection<String, String> connection = link.now();
+            if (connection != null && connection.isOpen()) {
+                replicas.countAll(connection);
+            }
+        });
     }
 
     private void findPrimary() {

@@ -50,7 +50,7 @@ public final class RedisLeaseStoreConfig {
     private final Duration connectTimeout;
     private final Duration loginTimeout;
     private final Duration gather;
-    private final int replicas;
+    private final @Nullable Integer replicas;
 
     private RedisLeaseStoreConfig(Builder from) {
         address = from.address;
@@ -78,7 +78,7 @@ public final class RedisLeaseStoreConfig {
             throw new IllegalArgumentException(
                     "keyPrefix: '" + keyPrefix + "', expected at most 100 letters, digits or '. _ : / -'");
         }
-        if (replicas < 0 || replicas > 100) {
+        if (replicas != null && (replicas < 0 || replicas > 100)) {
             throw new IllegalArgumentException("replicas: " + replicas + ", expected 0 to 100");
         }
         if (gather.compareTo(commandTimeout.dividedBy(4)) > 0) {
@@ -229,9 +229,14 @@ public final class RedisLeaseStoreConfig {
         return gather;
     }
 
-    /** Returns the number of replicas that must acknowledge a grant, renewal or release. */
+    /** Whether {@link Builder#replicas} was called. Otherwise the store counts the replicas. */
+    boolean hasReplicas() {
+        return replicas != null;
+    }
+
+    /** Returns the number that was given to {@link Builder#replicas}, or 0 if none was. */
     public int replicas() {
-        return replicas;
+        return replicas == null ? 0 : replicas;
     }
 
     /**
@@ -246,7 +251,8 @@ public final class RedisLeaseStoreConfig {
     @Override
     public String toString() {
         return address + " keyPrefix='" + keyPrefix + "' clusterName='" + clusterName + "' commandTimeout="
-                + commandTimeout + " connectTimeout=" + connectTimeout + " gather=" + gather + " replicas=" + replicas;
+                + commandTimeout + " connectTimeout=" + connectTimeout + " gather=" + gather + " replicas="
+                + (replicas == null ? "half" : replicas);
     }
 
     private static Duration within(String field, Duration value, Duration least) {
@@ -278,7 +284,7 @@ public final class RedisLeaseStoreConfig {
         private Duration loginTimeout = FirstConnection.TIMEOUT;
         private Duration connectTimeout = Duration.ofSeconds(2);
         private Duration gather = Duration.ofMillis(5);
-        private int replicas;
+        private @Nullable Integer replicas;
 
         private Builder(RedisAddress address) {
             this.address = address;
@@ -443,8 +449,12 @@ public final class RedisLeaseStoreConfig {
 
         /**
          * Sets how many replicas must have a grant, renewal, release or advance before it is answered (Redis'
-         * {@code WAIT}): 0, the default, to 100. If there are fewer after half of the command's timeout, the request
-         * fails, although it may have been executed.
+         * {@code WAIT}): 0 to 100. If there are fewer after half of the command's timeout, the request fails, although
+         * it may have been executed.
+         *
+         * <p>By default, all of these but a release wait for half, rounded up, of the replicas that have been seen in sync
+         * with the primary. With fewer, a primary that is cut off goes on granting beside its successor, so set 0 only if
+         * a fence checks every write.
          */
         public Builder replicas(int value) {
             replicas = value;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.redis.Replicas.Requirement;
 import io.lettuce.core.RedisNoScriptException;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.RedisCommandTimeoutException;
@@ -23,13 +24,16 @@ import java.util.concurrent.CompletionStage;
 final class ScriptCalls {
     private final Servers servers;
     private final LeaseScript script;
-    private final int replicas;
+    private final Replicas replicas;
+    /** A lost release only delays the next holder, so it waits only for a configured number of replicas. */
+    private final boolean releasesWait;
     private final long replicaMillis;
 
-    ScriptCalls(Servers servers, LeaseScript script, RedisLeaseStoreConfig config) {
+    ScriptCalls(Servers servers, LeaseScript script, Replicas replicas, RedisLeaseStoreConfig config) {
         this.servers = servers;
         this.script = script;
-        replicas = config.replicas();
+        this.replicas = replicas;
+        releasesWait = config.hasReplicas();
         replicaMillis = Math.max(1, config.commandTimeout().toMillis() / 2);
     }
 
@@ -45,20 +49,30 @@ final class ScriptCalls {
             List<LeaseRequest> steps) {
         String[] keys = script.keys(steps);
         String[] arguments = script.arguments(steps);
-        return servers.commands(connection, group, replicas > 0).thenCompose(commands -> {
-            CompletionStage<List<Object>> answered = call(commands, keys, arguments);
-            return replicas == 0
-                    ? answered
-                    : answered.thenCompose(answers -> changed(steps, answers)
-                            ? replicated(commands).thenApply(ignored -> answers)
-                            : CompletableFuture.completedFuture(answers));
-        });
+        boolean alone = replicas.mayBeRequired(group);
+        CompletionStage<Requirement> requirement = replicas.required(connection, group);
+        return servers.commands(connection, group, alone)
+                .thenCompose(commands -> call(commands, keys, arguments).thenCompose(answers -> {
+                    if (!needsReplicas(steps, answers)) {
+                        return CompletableFuture.completedFuture(answers);
+                    }
+                    return requirement.thenCompose(required -> {
+                        if (required.replicas() == 0) {
+                            return CompletableFuture.completedFuture(answers);
+                        }
+                        CompletionStage<RedisClusterAsyncCommands<String, String>> node = alone
+                                ? CompletableFuture.completedFuture(commands)
+                                : servers.commands(connection, group, true);
+                        return node.thenCompose(there -> replicated(there, required)).thenApply(ignored -> answers);
+                    });
+                }));
     }
 
-    /** Whether any request changed a lease. Reads need not wait for replicas. */
-    private static boolean changed(List<LeaseRequest> steps, List<Object> answers) {
+    private boolean needsReplicas(List<LeaseRequest> steps, List<Object> answers) {
         for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i) instanceof LeaseRequest.Advance || LeaseScript.isChange(answers.get(i))) {
+            LeaseRequest step = steps.get(i);
+            boolean changed = step instanceof LeaseRequest.Advance || LeaseScript.isChange(answers.get(i));
+            if (changed && (releasesWait || !(step instanceof LeaseRequest.Release))) {
                 return true;
             }
         }
@@ -95,12 +109,17 @@ final class ScriptCalls {
     }
 
     /** Waits until enough replicas have all that this connection has written. */
-    private CompletionStage<Long> replicated(RedisClusterAsyncCommands<String, String> commands) {
-        return commands.waitForReplication(replicas, replicaMillis).handle((reached, failure) -> {
+    private CompletionStage<Long> replicated(RedisClusterAsyncCommands<String, String> commands, Requirement required) {
+        return commands.waitForReplication(required.replicas(), replicaMillis).handle((reached, failure) -> {
             // The client gives the command as long as the server takes for it, so either may be the first to end the wait.
-            if (failure instanceof RedisCommandTimeoutException || (failure == null && reached < replicas)) {
+            if (failure instanceof RedisCommandTimeoutException || (failure == null && reached < required.replicas())) {
                 throw new LeaseStoreException("reached " + (failure == null ? reached : "too few")
-                        + " replicas within " + replicaMillis + " ms, expected " + replicas + " as configured");
+                        + " replicas within " + replicaMillis + " ms, expected " + required.replicas() + " "
+                        + required.reason());
+            }
+            if (failure != null && Causes.isRefusal(failure)) {
+                throw new LeaseStoreException("the primary has replicas, but refuses WAIT; grant the user +wait."
+                        + " With `replicas: 0` no write waits, and a failover can give two owners", failure);
             }
             if (failure != null) {
                 throw new CompletionException(failure);

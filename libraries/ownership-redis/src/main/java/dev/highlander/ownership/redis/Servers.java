@@ -23,6 +23,9 @@ sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers
     /** Names the node that has a group's keys, as far as is known. */
     String node(int group);
 
+    /** Extends a name to a key that is on a group's node, and is the same for all groups of that node. */
+    String keyOnNode(String name, int group);
+
     /** A group of each node that has keys. */
     List<Integer> oneGroupOfEachNode();
 

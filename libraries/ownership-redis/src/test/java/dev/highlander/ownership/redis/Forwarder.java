@@ -21,8 +21,12 @@ final class Forwarder implements AutoCloseable {
         Thread.ofVirtual().name("forwarder").start(this::accept);
     }
 
+    int port() {
+        return listener.getLocalPort();
+    }
+
     String uri() {
-        return "redis://127.0.0.1:" + listener.getLocalPort();
+        return "redis://127.0.0.1:" + port();
     }
 
     /** New connections go to this port. */
@@ -41,6 +45,11 @@ final class Forwarder implements AutoCloseable {
                 Socket client = listener.accept();
                 Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                 sockets.addAll(List.of(client, server));
+                // A listener that is being closed can still accept one connection.
+                if (listener.isClosed()) {
+                    close();
+                    return;
+                }
                 Thread.ofVirtual().start(() -> copy(client, server));
                 Thread.ofVirtual().start(() -> copy(server, client));
             }

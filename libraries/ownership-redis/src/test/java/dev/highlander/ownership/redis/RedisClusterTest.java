@@ -13,6 +13,7 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreContract;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.RedisServer;
+import io.lettuce.core.KillArgs;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.ScanIterator;
 import io.lettuce.core.cluster.SlotHash;
@@ -194,6 +195,30 @@ class RedisClusterTest extends LeaseStoreContract {
                     .isInstanceOf(LeaseAnswer.Granted.class));
             assertThatThrownBy(() -> Waiting.getOrThrow(careful.acquire(alone, ann, ttl())))
                     .hasMessageContaining("reached 0 replicas");
+        }
+    }
+
+    @Test
+    void byDefaultEachNodeWaitsForItsOwnReplicas() {
+        RedisServer replica = nodes.get(3);
+        await().atMost(LONG).until(() -> {
+            Waiting.get(store.advance(nameIn(2), new Epoch(1)));
+            return !nodes.get(2).raw(raw -> raw.keys("highlander-replicas:*")).isEmpty();
+        });
+        try (RedisLeaseStore later = RedisLeaseStore
+                .open(RedisLeaseStoreConfig.builder(uri()).commandTimeout(Duration.ofSeconds(3)).build(), time)) {
+            await().atMost(LONG).until(later::isConnected);
+            // It stays in the cluster, but cannot connect to its primary again.
+            replica.raw(raw -> raw.configSet("masterauth", "wrong"));
+            nodes.get(2).raw(raw -> raw.clientKill(KillArgs.Builder.typeSlave()));
+
+            assertThatThrownBy(() -> Waiting.getOrThrow(later.acquire(nameIn(2), ann, ttl())))
+                    .hasMessageContaining("expected 1 of the 1");
+            assertThat(Waiting.get(later.acquire(nameIn(0), ann, ttl()))).isInstanceOf(LeaseAnswer.Granted.class);
+        } finally {
+            replica.raw(raw -> raw.configSet("masterauth", ""));
+            await().atMost(LONG)
+                    .until(() -> replica.raw(raw -> raw.info("replication")).contains("master_link_status:up"));
         }
     }
 

@@ -39,29 +39,12 @@ class RedisRestartTest {
     }
 
     @Test
-    void aRestartIsWaitedOutOnlyIfTheAppendOnlyFileHasLostTheData(@TempDir Path folder) {
-        try (RedisServer server = RedisServer.start(folder, "--appendonly", "yes", "--appendfsync", "always");
-                RedisLeaseStore store = open(server)) {
-            assertWaits(store);
-
-            // As if the first start had been years ago.
-            boolean aged = server.raw(raw -> raw.pexpire("highlander-failover:first-start", HOURS));
-            assertThat(aged).isTrue();
-            server.kill();
-            server.start();
-            assertThat(acquire(store)).isInstanceOf(LeaseAnswer.Granted.class);
-
-            server.raw(raw -> raw.flushall());
-            server.kill();
-            server.start();
-            assertWaits(store);
-        }
-    }
-
-    @Test
-    void theKeyOfTheFirstStartDoesNotCountWithoutAnAppendOnlyFile(@TempDir Path folder) {
-        try (RedisServer server = RedisServer.start(folder)) {
+    void aRestartIsWaitedOutEvenWithAnAppendOnlyFile(@TempDir Path folder) {
+        try (RedisServer server = RedisServer.start(folder, "--appendonly", "yes", "--appendfsync", "always")) {
+            // With this key, 0.10.0 trusts the file.
             server.raw(raw -> raw.psetex("highlander-failover:first-start", HOURS.toMillis(), "mark"));
+            server.kill();
+            server.start();
             try (RedisLeaseStore store = open(server)) {
                 assertWaits(store);
             }

@@ -95,7 +95,8 @@ final class ConfigAssembly {
                         "expected a text"),
                 file(Setting.REDIS_CA_FILE), file(Setting.REDIS_CERT_FILE), file(Setting.REDIS_KEY_FILE),
                 read(Setting.REDIS_REPLICAS, 0, text -> Ports.Numbers.parse(text, 0, 100),
-                        "expected a number of replicas from 0 to 100"));
+                        "expected a number of replicas from 0 to 100"),
+                written(Setting.REDIS_REPLICAS).isPresent());
         if (storage == StorageType.REDIS) {
             RedisConflicts.find(redis, setting -> written(setting).map(Written::at)).forEach(problems::add);
         }

@@ -124,14 +124,23 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param caFile the CA certificates to trust, PEM; the JDK's if left out
      * @param certFile the client certificate, PEM; present together with {@code keyFile}
      * @param replicas how many replicas must acknowledge each write
+     * @param hasReplicas whether that number was set. If not, {@code lock} and guards count the replicas
      */
     public record Redis(HostPort addr, Secret uri, String username, Secret password, int db, String sentinelUsername,
             Secret sentinelPassword, Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile,
-            int replicas) {
+            int replicas, boolean hasReplicas) {
+        /** Creates an instance with a number of replicas. */
+        public Redis(HostPort addr, Secret uri, String username, Secret password, int db, String sentinelUsername,
+                Secret sentinelPassword, Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile,
+                int replicas) {
+            this(addr, uri, username, password, db, sentinelUsername, sentinelPassword, caFile, certFile, keyFile,
+                    replicas, true);
+        }
+
         /** Creates an instance without credentials for sentinels, certificates, or replicas to wait for. */
         public Redis(HostPort addr, Secret uri, String username, Secret password, int db) {
             this(addr, uri, username, password, db, "", Secret.NONE, Optional.empty(), Optional.empty(),
-                    Optional.empty(), 0);
+                    Optional.empty(), 0, false);
         }
     }
 

@@ -60,7 +60,7 @@ public enum Setting {
     REDIS_CERT_FILE("redis.certFile", "HIGHLANDER_REDIS_CERT_FILE", "", ""),
     /** That certificate's key (PKCS#8 PEM). */
     REDIS_KEY_FILE("redis.keyFile", "HIGHLANDER_REDIS_KEY_FILE", "", ""),
-    /** How many replicas must acknowledge a write ({@code WAIT}). */
+    /** How many replicas must acknowledge a write ({@code WAIT}). If it is not set, {@code lock} and guards wait for half of them. */
     REDIS_REPLICAS("redis.replicas", "HIGHLANDER_REDIS_REPLICAS", "", "0"),
     /** A PostgreSQL or MySQL URL, or a libpq connection string. Required with {@code db}. */
     DATABASE_URL("databaseURL", "HIGHLANDER_DATABASE_URL", "--database-url", ""),

@@ -92,15 +92,18 @@ public final class OwnershipStores {
 
     /**
      * The configured store for a guard. Its leases end only by expiry, because the program may outlive the process that holds them.
+     * No fence checks the program's writes, so on Redis they wait for replicas.
      *
-    * @throws UserError as {@link #lookInto}
+     * @throws UserError as {@link #lookInto}
      */
     public static LeaseStore forGuard(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time,
             InstantSource clock) {
         try {
-            return config.storageType() == StorageType.DATABASE
-                    ? database(config, Fence.none(), time, false).leases()
-                    : lookInto(config, client, time, clock);
+            return switch (config.storageType()) {
+                case DATABASE -> database(config, Fence.none(), time, false).leases();
+                case REDIS -> RedisLeaseStore.open(redisBuilder(config).build(), time);
+                case MEMORY, LEASE, RAFT -> lookInto(config, client, time, clock);
+            };
         } catch (IllegalArgumentException e) {
             throw new UserError(String.valueOf(e.getMessage()));
         }
@@ -125,11 +128,15 @@ public final class OwnershipStores {
     }
 
     /**
-     * How to reach the Redis that a configuration names.
+     * How the controller reaches the Redis that a configuration names. Its writes are fenced, so by default they wait for no replica.
      *
      * @throws IllegalArgumentException naming the setting that cannot be used
      */
     public static RedisLeaseStoreConfig redisSettings(HighlanderConfig config) {
+        return redisBuilder(config).replicas(config.redis().replicas()).build();
+    }
+
+    private static RedisLeaseStoreConfig.Builder redisBuilder(HighlanderConfig config) {
         HighlanderConfig.Redis redis = config.redis();
         String address = redis.uri().isPresent() ? redis.uri().reveal() : redis.addr().toString();
         RedisLeaseStoreConfig.Builder builder = RedisLeaseStoreConfig.ofHighlander(address, redis.password().reveal(),
@@ -146,8 +153,11 @@ public final class OwnershipStores {
         redis.caFile().ifPresent(file -> builder.trustedCertificates(readable("redis.caFile", file)));
         redis.certFile().ifPresent(file -> builder.clientCertificate(readable("redis.certFile", file),
                 readable("redis.keyFile", redis.keyFile().orElseThrow())));
-        return builder.restartWait(RESTART_WAIT).replicas(redis.replicas()).clusterName(config.cluster().name())
-                .commandTimeout(requestTimeout(config, Duration.ofSeconds(1))).build();
+        if (redis.hasReplicas()) {
+            builder.replicas(redis.replicas());
+        }
+        return builder.restartWait(RESTART_WAIT).clusterName(config.cluster().name())
+                .commandTimeout(requestTimeout(config, Duration.ofSeconds(1)));
     }
 
     private static Path readable(String setting, Path file) {

@@ -297,7 +297,8 @@ public final class DoctorCommand implements Callable<Integer> {
             report.run("store access", new StoreAccessCheck(store, config));
         }
         if (store instanceof RedisLeaseStore redis) {
-            report.run("persistence", new RedisServerCheck(redis, config.redis().replicas()));
+            report.run("persistence", new RedisServerCheck(redis,
+                    () -> OwnershipStores.forGuard(config, client::orElseThrow, time, InstantSource.system()), config));
         }
     }
 }

@@ -10,6 +10,9 @@ final class RedisRemedies {
     private RedisRemedies() {}
 
     static String of(RedisLeaseStoreConfig settings, String error) {
+        if (says(error, "refuses WAIT")) {
+            return ACL + "+wait";
+        }
         if (says(error, "NOPERM|ACL|can't run this command|can't publish|can't access")) {
             // Only what is missing: Redis rejects a pattern for a user that has all keys or all channels.
             return says(error, "access (a|one of the|at least one of the) keys?|access the \\S+ key")
@@ -44,8 +47,8 @@ final class RedisRemedies {
 
     private static String commands(RedisLeaseStoreConfig settings) {
         return ACL
-                + "+evalsha +eval +time +get +set +del +pttl +hmget +hset +hget +hdel +hincrby +publish +subscribe +ping +info"
-                + (settings.channel().endsWith("@0") ? "" : " +select") + (settings.replicas() > 0 ? " +wait" : "")
+                + "+evalsha +eval +time +get +set +del +pttl +hmget +hset +hget +hdel +hincrby +publish +subscribe +ping +info +wait"
+                + (settings.channel().endsWith("@0") ? "" : " +select")
                 + (settings.uri().contains("-cluster://") ? " +cluster" : "");
     }
 

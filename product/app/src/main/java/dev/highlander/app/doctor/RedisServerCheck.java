@@ -1,17 +1,24 @@
 package dev.highlander.app.doctor;
 
+import dev.highlander.app.controller.SingletonController;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.redis.RedisLeaseStore;
+import dev.highlander.resources.config.HighlanderConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Checks that Redis does not lose acknowledged writes.
  *
- * @param replicasAwaited {@code redis.replicas}
+ * @param guardStore opens the store as {@code lock} and guards use it, which waits for replicas
  */
-record RedisServerCheck(RedisLeaseStore store, int replicasAwaited) implements Check {
+record RedisServerCheck(RedisLeaseStore store, Supplier<LeaseStore> guardStore,
+        HighlanderConfig config) implements Check {
     @Override
     public List<Finding> run() throws InterruptedException {
         Map<String, String> info;
@@ -31,9 +38,13 @@ record RedisServerCheck(RedisLeaseStore store, int replicasAwaited) implements C
             problems.add(Finding.warn("maxmemory-policy is " + policy + ": leases may be evicted",
                     "set `maxmemory-policy noeviction`"));
         }
-        if (replicasAwaited == 0 && !info.getOrDefault("connected_slaves", "0").equals("0")) {
-            problems.add(Finding.warn("writes do not wait for a replica: a failover may lose the last grant",
-                    "set redis.replicas, if the controller may stop leading while the replicas are away"));
+        try (LeaseStore waiting = guardStore.get()) {
+            // The access check has used this lease, so this write changes nothing.
+            LeaseName lease = LeaseName.of(SingletonController.lease(config.tenant()) + ":doctor");
+            StoreCalls.await(() -> waiting.advance(lease, new Epoch(1)));
+        } catch (LeaseStoreException e) {
+            problems.add(Finding.warn("`lock`, guards and the libraries get no lease: " + e.getMessage(),
+                    StoreCheck.remedy(config, e)));
         }
         return Finding.orOk(problems, "Redis " + info.get("redis_version") + ", appendonly, noeviction");
     }

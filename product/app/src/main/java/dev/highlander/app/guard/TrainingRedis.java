@@ -70,6 +70,7 @@ final class TrainingRedis implements AutoCloseable {
                 "%5\r\n" + bulk("version") + bulk("7.0.0") + bulk("proto") + ":3\r\n" + bulk("id") + ":1\r\n"
                         + bulk("mode") + bulk("standalone") + bulk("role") + bulk("master");
             case "INFO" -> bulk("redis_version:7.0.0\r\nrole:master\r\n");
+            case "GET" -> "_\r\n";
             case "SUBSCRIBE" -> ">3\r\n" + bulk("subscribe") + bulk(command.get(1)) + ":1\r\n";
             case "EVALSHA" -> steps(
                     command.subList(3 + Integer.parseInt(command.get(2)) + COMMON_ARGUMENTS, command.size()));

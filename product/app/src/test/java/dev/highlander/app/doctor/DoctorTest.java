@@ -18,6 +18,7 @@ import dev.highlander.testsupport.ChildProcesses;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.testsupport.server.PostgresServer;
+import dev.highlander.testsupport.server.RedisServer;
 import dev.highlander.workloads.KubernetesFence;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -135,6 +136,18 @@ class DoctorTest {
             assertThat(doctor(config)).as(out::toString).isZero();
         } finally {
             redis.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void aRedisUserWhoMayNotWaitForTheReplicasIsToldThePermission() throws Exception {
+        try (RedisServer redis = RedisServer.start(folder)) {
+            // As a primary that has had a replica stores it.
+            assertThat(ask(redis.port(), "SET highlander-replicas \"1 earlier\"")).isEqualTo("+OK");
+            assertThat(ask(redis.port(), "ACL SETUSER default -wait")).isEqualTo("+OK");
+
+            assertThat(doctor("redis: {addr: '127.0.0.1:" + redis.port() + "'}")).as(out::toString).isZero();
+            assertThat(out.toString()).contains("-> ACL SETUSER <user> +wait");
         }
     }
 
