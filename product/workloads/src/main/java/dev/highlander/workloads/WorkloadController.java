@@ -37,6 +37,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -196,6 +197,14 @@ public final class WorkloadController implements AutoCloseable {
     /** Says since when entries of the config file have been in force, if that is not when this controller got them. Call it before {@link #configure}. */
     public void configuredSince(Map<WorkloadKey, Instant> times) {
         context.desired.savedAt(times);
+    }
+
+    /** Sets the time zone of the schedules that name none; this machine's by default. */
+    public void defaultTimeZone(ZoneId zone) {
+        if (!zone.equals(context.desired.defaultZone())) {
+            context.desired.defaultZone(zone);
+            recheck(_ -> true);
+        }
     }
 
     /** Whether objects from a config file are removed when this controller's has no entry for them, as they are by default. */

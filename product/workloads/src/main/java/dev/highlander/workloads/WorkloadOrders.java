@@ -47,7 +47,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -468,7 +467,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
         }
         List<Run> runs = reader.list(Job.class, scope).stream().map(Run::new).toList();
-        return new CronState(cron, runs, List.of(), history, Set.of(), clock.instant(), ZoneId.systemDefault());
+        return new CronState(cron, runs, List.of(), history, Set.of(), clock.instant(), desiredStates.defaultZone());
     }
 
     private Workload declared(WorkloadKey key) {

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,18 @@ class CronRunsTest {
 
         cluster.pass(MINUTE);
         cluster.until("the next time runs", () -> runs().size() == 2);
+    }
+
+    @Test
+    void aScheduleWithoutAZoneRunsInTheDefaultZoneThatTheControllerIsGiven() {
+        cluster.apply(WorkloadKind.CRON_JOB, "c", "image: app, args: [c], schedule: '47 17 * * *'");
+        cluster.lead();
+        scheduled();
+        cluster.leader().defaultTimeZone(ZoneId.of("Asia/Kathmandu"));
+        cluster.until("its next run is in that zone",
+                () -> cluster.status("c").nextScheduleTime().equals("2027-03-01T12:02:00Z"));
+        cluster.pass(MINUTE.multipliedBy(2));
+        cluster.until("it runs", () -> runs().size() == 1);
     }
 
     @Test

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.internal.deploy.WorkloadSet;
+import dev.highlander.app.internal.saved.SavedZone;
 import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.PrivateFiles;
@@ -14,6 +16,7 @@ import dev.highlander.app.internal.servers.ServerMaintenance;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.http.Handler;
+import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.store.Store;
@@ -24,22 +27,32 @@ import dev.highlander.resources.internal.config.WorkloadFile;
 import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SavedWorkloadsTest {
 
     private static final String SECRET = "/api/v1/namespaces/kube-system/secrets/highlander-workloads-default";
+    private static final ZoneId TOKYO = ZoneId.of("Asia/Tokyo");
     @TempDir
     Path folder;
 
@@ -79,6 +93,43 @@ class SavedWorkloadsTest {
         assertThat(names(two)).containsExactly("new", "blog");
         assertThat(two.deploy(Set.of("shop.yaml"), true, false)).isEmpty();
         assertThat(names(two)).containsExactly("blog", "mine");
+    }
+
+    @Test
+    void schedulesKeepTheSavedTimeZoneWhicheverServerSavesOrLeads() throws IOException {
+        write("one", "shop.yaml", "old");
+        write("two", "shop.yaml", "old");
+        SharedWorkloads one = start("one", TOKYO);
+        assertThat(one.beginTerm()).isTrue();
+        one.endTerm();
+
+        SharedWorkloads two = start("two");
+        assertThat(two.beginTerm()).isTrue();
+        assertThat(deploy(two, "two", "shop.yaml", "new")).isEmpty();
+
+        assertThat(two.current().zone()).contains(TOKYO);
+        assertThat(two.warnings()).isEmpty();
+        assertThat(SavedZone.of(store.view(), "default")).contains(TOKYO);
+    }
+
+    @Test
+    void theLeaderAddsItsTimeZoneToTheWorkloadsThatAnOlderServerHasSavedAndChangesNothingElse() throws IOException {
+        twoServersWith("old").endTerm();
+        ObjectNode old = savedJson();
+        old.remove("timeZone");
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(bytes)) {
+            out.write(Json.bytes(old));
+        }
+        savedSecret().edit(secret -> secret.edit()
+                .addToData("workloads.json.gz", Base64.getEncoder().encodeToString(bytes.toByteArray())).build());
+
+        assertThat(start("one").current().zone()).as("a standby adds none").isEmpty();
+        SharedWorkloads two = start("two", TOKYO);
+        assertThat(two.beginTerm()).isTrue();
+
+        assertThat(two.current().zone()).contains(TOKYO);
+        assertThat(savedJson()).isEqualTo(old.put("timeZone", "Asia/Tokyo"));
     }
 
     @Test
@@ -280,6 +331,17 @@ class SavedWorkloadsTest {
         assertThat(names(start("two"))).containsExactly("old");
     }
 
+    private Resource<Secret> savedSecret() {
+        return client.secrets().inNamespace("kube-system").withName("highlander-workloads-default");
+    }
+
+    private ObjectNode savedJson() throws IOException {
+        byte[] stored = Base64.getDecoder().decode(savedSecret().get().getData().get("workloads.json.gz"));
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(stored))) {
+            return Json.readObject(in.readAllBytes());
+        }
+    }
+
     private void setVersion(String server, String version) {
         client.nodes().withName(server).editStatus(node -> node.edit().withNewStatus().withNewNodeInfo()
                 .withKubeletVersion("v1.34.0+highlander-" + version).endNodeInfo().endStatus().build());
@@ -310,11 +372,15 @@ class SavedWorkloadsTest {
     }
 
     private SharedWorkloads start(String server) {
+        return start(server, ZoneOffset.UTC);
+    }
+
+    private SharedWorkloads start(String server, ZoneId zone) {
         if (client.nodes().withName(server).get() == null) {
             client.resource(node(server)).create();
         }
         return new SharedWorkloads(client,
-                new SharedWorkloads.Server(server, folder.resolve(server), true, ZoneOffset.UTC), load(server), time,
+                new SharedWorkloads.Server(server, folder.resolve(server), true, zone), load(server), time,
                 time.clock());
     }
 

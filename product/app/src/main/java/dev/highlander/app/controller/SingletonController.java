@@ -108,6 +108,7 @@ public final class SingletonController implements AutoCloseable {
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
         workloads.configuredSince(first.savedAt());
+        first.zone().ifPresent(workloads::defaultTimeZone);
         workloads.pruneFileWorkloads(first.prune());
         Runnable stepDown = () -> {
             CompletableFuture<Void> _ = candidate.thenAccept(Elector::handOver);
@@ -235,6 +236,7 @@ public final class SingletonController implements AutoCloseable {
             workloads.pruneFileWorkloads(false);
         }
         workloads.configuredSince(next.savedAt());
+        next.zone().ifPresent(workloads::defaultTimeZone);
         workloads.configure(next.workloads());
         if (next.prune()) {
             workloads.pruneFileWorkloads(true);

@@ -23,12 +23,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
@@ -57,6 +60,8 @@ final class SavedFormat {
     /** Throws if the set is too large. */
     static byte[] encode(SavedSet set) throws IOException {
         ObjectNode root = JSON.createObjectNode().put("version", VERSION).put("id", set.id()).put("prune", set.prune());
+        // Not among the fields: older servers ignore it here, and it changes no digest.
+        set.zone().ifPresent(zone -> root.put("timeZone", zone.getId()));
         ArrayNode files = root.putArray("files");
         for (WorkloadFile file : set.files()) {
             ArrayNode entries = files.addObject().put("name", file.name()).put("source", file.source())
@@ -122,7 +127,19 @@ final class SavedFormat {
                     problems.list().stream().filter(problem -> problem.severity() == Problem.Severity.ERROR)
                             .findFirst().orElseThrow().concealed().toString());
         }
-        return new SavedSet(root.required("id").asText(), files, root.required("prune").asBoolean(), savedAt);
+        return new SavedSet(root.required("id").asText(), files, root.required("prune").asBoolean(), savedAt,
+                zone(root));
+    }
+
+    private static Optional<ZoneId> zone(JsonNode root) throws IOException {
+        if (!root.has("timeZone")) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(ZoneId.of(root.get("timeZone").asText()));
+        } catch (DateTimeException e) {
+            throw new IOException("this Java does not know their time zone " + root.get("timeZone"), e);
+        }
     }
 
     private static JsonNode fields(WorkloadFile.Entry entry, boolean sorted) {

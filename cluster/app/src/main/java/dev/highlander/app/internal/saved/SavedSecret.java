@@ -20,7 +20,11 @@ final class SavedSecret {
 
     SavedSecret(KubernetesClient client, String tenant) {
         this.client = client;
-        this.name = "highlander-workloads-" + KubernetesFence.suffix(tenant);
+        this.name = nameOf(tenant);
+    }
+
+    static String nameOf(String tenant) {
+        return "highlander-workloads-" + KubernetesFence.suffix(tenant);
     }
 
     String name() {

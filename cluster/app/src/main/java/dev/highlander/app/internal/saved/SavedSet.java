@@ -5,9 +5,11 @@ import dev.highlander.app.internal.server.WorkloadChanges;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -15,9 +17,11 @@ import java.util.stream.Stream;
  *
  * @param id unique to each save; a counter would repeat after a restore of the database
  * @param savedAt the time of the save that last added or changed each workload
+ * @param zone the time zone of the schedules that name none; empty if a server before 0.11.0 has written the set
  */
-record SavedSet(String id, List<WorkloadFile> files, boolean prune, Map<WorkloadKey, Instant> savedAt) {
-    static final SavedSet NONE = new SavedSet("", List.of(), false, Map.of());
+record SavedSet(String id, List<WorkloadFile> files, boolean prune, Map<WorkloadKey, Instant> savedAt,
+        Optional<ZoneId> zone) {
+    static final SavedSet NONE = new SavedSet("", List.of(), false, Map.of(), Optional.empty());
 
     boolean exists() {
         return !id.isEmpty();
@@ -34,7 +38,11 @@ record SavedSet(String id, List<WorkloadFile> files, boolean prune, Map<Workload
         changes.removed().forEach(workload -> times.remove(workload.key()));
         changes.added().forEach(workload -> times.put(workload.key(), now));
         changes.changed().forEach(workload -> times.put(workload.key(), now));
-        return new SavedSet(nextId, merged, save.prune(), times);
+        return new SavedSet(nextId, merged, save.prune(), times, zone);
+    }
+
+    SavedSet with(ZoneId otherZone) {
+        return new SavedSet(id, files, prune, savedAt, Optional.of(otherZone));
     }
 
     FileDigests digests() {
@@ -42,6 +50,6 @@ record SavedSet(String id, List<WorkloadFile> files, boolean prune, Map<Workload
     }
 
     WorkloadSet workloads() {
-        return new WorkloadSet(WorkloadFile.workloadsOf(files), prune, savedAt);
+        return new WorkloadSet(WorkloadFile.workloadsOf(files), prune, savedAt, zone);
     }
 }

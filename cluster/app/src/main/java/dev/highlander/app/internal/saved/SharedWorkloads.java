@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * Supplies the saved workloads to a server's controller. After each change of its files, of the set or of a report, and before each term:
  *
  * <ol>
- * <li>It reads the set from the store, and applies it.
+ * <li>It reads the set from the store, and applies it. If the set has no time zone, the leader first adds its own.
  * <li>It publishes its report, and then reads the others'. So of servers that get the same files at once, the last sees that all agree.
  * <li>It writes what the {@link SaveRule} says, on condition that the set is unchanged, and starts over.
  * <li>It records its files as the previous state, unless their save was refused. An outage of the store keeps it from getting here.
@@ -102,7 +102,7 @@ public final class SharedWorkloads implements WorkloadSupply {
         accepted = first;
         secret = new SavedSecret(client, started.tenant());
         previous = new PreviousFiles(server.dataDirectory);
-        current = new WorkloadSet(first.files().all().getFirst().workloads(), false, Map.of());
+        current = new WorkloadSet(first.files().all().getFirst().workloads(), false, Map.of(), Optional.empty());
         status = new SaveStatus(SavedSet.NONE, "", first, Set.of(), "");
         reports = new ServerReports(List.of(), started.tenant());
         matchedAt = time.nanos();
@@ -258,6 +258,10 @@ public final class SharedWorkloads implements WorkloadSupply {
         SavedSet saved = SavedSet.NONE;
         try {
             saved = secret.read();
+            if (leads && saved.exists() && saved.zone().isEmpty()) {
+                saveZone(saved);
+                saved = secret.read();
+            }
         } catch (IOException e) {
             status = new SaveStatus(saved, String.valueOf(e.getMessage()), local, Set.of(), "");
             if (forced.isEmpty()) {
@@ -299,6 +303,15 @@ public final class SharedWorkloads implements WorkloadSupply {
         return false;
     }
 
+    /** Keeps the save's id, because no file changes, and so the servers' reports stay valid. */
+    private void saveZone(SavedSet saved) {
+        try {
+            secret.replace(saved.with(server.zone));
+        } catch (IOException e) {
+            LOG.warn("cannot save the time zone of the schedules error=\"{}\"", e.getMessage());
+        }
+    }
+
     /** A server that has had files may be the only current one, so the others must not win without it. */
     private String withoutFiles() {
         return server.hasFiles || previous.get() != null ? Report.UNKNOWN_FILES : Report.NO_FILES;
@@ -332,7 +345,7 @@ public final class SharedWorkloads implements WorkloadSupply {
             return false;
         }
         try {
-            secret.replace(next);
+            secret.replace(saved.exists() ? next : next.with(server.zone));
         } catch (IOException e) {
             saveFailure = String.valueOf(e.getMessage());
             return false;
@@ -354,8 +367,9 @@ public final class SharedWorkloads implements WorkloadSupply {
         return new ServerReports(client.nodes().list().getItems(), started.tenant());
     }
 
+    /** With the zone in which this server would read the schedules, which is its own only until one is saved. */
     private String settings() {
-        ZoneId zone = server.zone.normalized();
+        ZoneId zone = current.zone().orElse(server.zone).normalized();
         return "cluster.name " + started.cluster().name() + ", guard.default " + started.guard().byDefault()
                 + " and time zone "
                 + (zone.equals(ZoneOffset.UTC) ? "UTC" : zone);

@@ -4,17 +4,21 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The workloads from config files that a controller runs.
  *
  * @param prune whether workloads of earlier files are removed
  * @param savedAt when each was last added or changed, if the servers have saved it
+ * @param zone the time zone of the schedules that name none, if the servers have saved one
  */
-public record WorkloadSet(List<Workload> workloads, boolean prune, Map<WorkloadKey, Instant> savedAt) {
+public record WorkloadSet(List<Workload> workloads, boolean prune, Map<WorkloadKey, Instant> savedAt,
+        Optional<ZoneId> zone) {
     public static WorkloadSet of(HighlanderConfig config) {
-        return new WorkloadSet(config.workloads(), config.removesUnlisted(), Map.of());
+        return new WorkloadSet(config.workloads(), config.removesUnlisted(), Map.of(), Optional.empty());
     }
 }

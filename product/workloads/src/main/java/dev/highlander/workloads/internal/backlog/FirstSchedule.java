@@ -19,14 +19,14 @@ import java.util.Optional;
 public record FirstSchedule(RunHistory.Schedule schedule, Optional<TimeRange> possiblyMissed) {
 
     /** Every time after {@code declaredAt} is due, except those up to {@code unknownUntil}. */
-    public static FirstSchedule of(CronJobSpec spec, Instant declaredAt, Instant unknownUntil) {
+    public static FirstSchedule of(CronJobSpec spec, Instant declaredAt, Instant unknownUntil, ZoneId defaultZone) {
         RunHistory.Schedule schedule = new RunHistory.Schedule(
                 spec.template().suspend() ? "" : CrontabSyntax.forKubernetes(spec.schedule()),
                 spec.timeZone().orElse(""), declaredAt.truncatedTo(ChronoUnit.SECONDS).toString(), "");
         if (!unknownUntil.isAfter(declaredAt)) {
             return new FirstSchedule(schedule, Optional.empty());
         }
-        LostTimes lost = LostTimes.of(RunHistory.EMPTY.with(schedule), unknownUntil, ZoneId.systemDefault());
+        LostTimes lost = LostTimes.of(RunHistory.EMPTY.with(schedule), unknownUntil, defaultZone);
         return new FirstSchedule(lost.history().schedule(), lost.ranges().stream().findFirst());
     }
 }

@@ -29,7 +29,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -49,7 +48,7 @@ public final class CronStrategy implements KindStrategy {
                 .filter(CronState::isScheduledByLeader)
                 .map(cron -> new CronState(cron, observed.jobs().stream().map(Run::new).toList(), observed.pods(),
                         snapshot.history(),
-                        Set.of(), snapshot.now(), ZoneId.systemDefault(), blockedPods(observed)));
+                        Set.of(), snapshot.now(), snapshot.defaultZone(), blockedPods(observed)));
     }
 
     private static Set<String> blockedPods(Snapshot.Observed observed) {

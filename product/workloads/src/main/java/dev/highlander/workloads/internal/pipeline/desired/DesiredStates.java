@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -59,6 +60,7 @@ public final class DesiredStates {
     /** Until when another controller may have led, with another config file. */
     private volatile Instant othersLedUntil = Instant.MIN;
     private volatile Map<WorkloadKey, Instant> savedAt = Map.of();
+    private volatile ZoneId defaultZone = ZoneId.systemDefault();
     private volatile boolean evacuated;
     /** Whether objects from a config file are removed when this file has no entry for them. */
     private volatile boolean prune = true;
@@ -112,6 +114,15 @@ public final class DesiredStates {
         savedAt = Map.copyOf(times);
     }
 
+    /** The time zone of a schedule that names none. */
+    public ZoneId defaultZone() {
+        return defaultZone;
+    }
+
+    public void defaultZone(ZoneId zone) {
+        defaultZone = zone;
+    }
+
     /** When the servers saved, or else this controller loaded, the present spec of an entry of the config file; empty if a custom resource supplies it. */
     public Optional<Instant> configuredAt(WorkloadKey key) {
         Instant saved = savedAt.getOrDefault(key, Instant.MAX);
@@ -131,7 +142,7 @@ public final class DesiredStates {
         if (since.isEmpty()) {
             return Optional.empty();
         }
-        FirstSchedule first = FirstSchedule.of(spec, since.get(), othersLedUntil);
+        FirstSchedule first = FirstSchedule.of(spec, since.get(), othersLedUntil, defaultZone);
         first.possiblyMissed().ifPresent(times -> possiblyMissed.put(key, times));
         return Optional.of(first);
     }

@@ -114,7 +114,7 @@ public final class SnapshotReader {
                         guard),
                 record,
                 history,
-                Optional.empty(), previous, now);
+                Optional.empty(), previous, now, desiredStates.defaultZone());
     }
 
     /** The same for reporting an error: if the snapshot cannot be taken, one without objects whose desired state names that failure. */
@@ -131,7 +131,7 @@ public final class SnapshotReader {
                             () -> ""),
                     new Snapshot.Tracked(Map.of(), Duration.ZERO, Map.of(), guard(key), true),
                     Optional.empty(), RunHistory.EMPTY, Optional.empty(),
-                    statuses.previous(key, resource), clock.instant());
+                    statuses.previous(key, resource), clock.instant(), desiredStates.defaultZone());
         }
     }
 
@@ -162,7 +162,7 @@ public final class SnapshotReader {
             return Optional.empty();
         }
         return Timestamps.parse(metadata.getCreationTimestamp())
-                .map(created -> FirstSchedule.of(spec, created, created));
+                .map(created -> FirstSchedule.of(spec, created, created, desiredStates.defaultZone()));
     }
 
     public Scope scope(WorkloadKey key, OptionalLong epoch) {

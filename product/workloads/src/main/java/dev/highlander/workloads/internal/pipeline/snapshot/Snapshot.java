@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +38,13 @@ import java.util.function.Supplier;
  * @param history what that record should hold by now
  * @param configDigest of the ConfigMaps whose change restarts the workload; empty if there are none, or they are unknown
  * @param previous the last status
+ * @param defaultZone the time zone of a schedule that names none
  */
 public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> rendering,
         Optional<WorkloadResource> resource,
         Optional<String> shadowedBy, Observed observed, Tracked tracked, Optional<WorkloadRecord> record,
         RunHistory history,
-        Optional<String> configDigest, WorkloadStatus previous, Instant now) {
+        Optional<String> configDigest, WorkloadStatus previous, Instant now, ZoneId defaultZone) {
     /**
      * What the informer cache shows.
      *
@@ -124,11 +126,11 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
     public Snapshot with(WorkloadResource updated) {
         return new Snapshot(scope, desired, rendering, Optional.of(updated), shadowedBy, observed, tracked, record,
                 history,
-                configDigest, previous, now);
+                configDigest, previous, now, defaultZone);
     }
 
     public Snapshot withConfigDigest(Optional<String> digest) {
         return new Snapshot(scope, desired, rendering, resource, shadowedBy, observed, tracked, record, history, digest,
-                previous, now);
+                previous, now, defaultZone);
     }
 }
