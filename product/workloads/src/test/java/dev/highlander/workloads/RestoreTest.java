@@ -11,6 +11,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadCronJob;
 import dev.highlander.resources.custom.WorkloadProcess;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.ClientApi;
@@ -18,7 +19,9 @@ import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
@@ -55,6 +58,29 @@ class RestoreTest {
         backup.only(recordFirst ? WorkloadProcess.class : WorkloadRecord.class).restore(epochOffset);
 
         assertStaysCompleted();
+    }
+
+    @Test
+    void aTimeThatHasRunAfterTheBackupDoesNotRunAgain() {
+        cluster.apply(WorkloadKind.CRON_JOB, "p", "image: app, args: [p], schedule: '1,30 * * * *'");
+        cluster.lead();
+        cluster.until("it is scheduled", () -> !cluster.status("p").nextScheduleTime().isEmpty());
+        Backup backup = Backup.of(cluster, WorkloadKind.CRON_JOB, "p");
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.until("it runs", () -> cluster.kubelet.running("p").size() == 1);
+        cluster.kubelet.exit(cluster.kubelet.running("p").getFirst(), 0);
+        cluster.delete(WorkloadKind.CRON_JOB, "p");
+
+        backup.only(WorkloadRecord.class).restore(0);
+        backup.only(WorkloadCronJob.class).restore(0);
+        cluster.until("its CronJob is back", () -> !cluster.all(CronJob.class).isEmpty());
+        cluster.pass(Duration.ofSeconds(5));
+        cluster.idle();
+
+        assertThat(cluster.kubelet.started("p")).hasSize(1);
+        assertThat(cluster.all(Job.class)).isEmpty();
+        cluster.pass(Duration.ofMinutes(29));
+        cluster.until("the next time runs", () -> cluster.kubelet.started("p").size() == 2);
     }
 
     @Test

@@ -141,7 +141,7 @@ public final class StoreCommand implements Runnable {
         }
     }
 
-    @Command(name = "restore", mixinStandardHelpOptions = true, description = "Restores the objects and keys of a backup, at a revision that was never used. The cluster must be stopped.", footer = {
+    @Command(name = "restore", mixinStandardHelpOptions = true, description = "Restores the objects and keys of a backup, at a revision that was never used. Scheduled times since the backup count as missed. The cluster must be stopped.", footer = {
         "", "Examples:", "  highlander store restore cluster.zip", "  highlander store restore cluster.zip --replace",
         "  highlander store restore cluster.zip --store postgres://me@db/cluster"})
     static final class Restore extends OnEither {
@@ -162,7 +162,7 @@ public final class StoreCommand implements Runnable {
         }
     }
 
-    @Command(name = "migrate", mixinStandardHelpOptions = true, description = "Copies all objects between the journal in the data directory and PostgreSQL. The cluster must be stopped; the source is left as it is.", footer = {
+    @Command(name = "migrate", mixinStandardHelpOptions = true, description = "Copies all objects between the journal in the data directory and PostgreSQL. The cluster must be stopped, and no longer starts on the source.", footer = {
         "", "Examples:", "  highlander store migrate --to postgres://me@db/cluster",
         "  highlander store migrate --from postgres://me@db/cluster --replace"})
     static final class Migrate extends Connecting {

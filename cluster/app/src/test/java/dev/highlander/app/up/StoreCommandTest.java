@@ -1,15 +1,22 @@
 package dev.highlander.app.up;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.keys.KeyFolder;
 import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.internal.store.SharedStoreOptions;
+import dev.highlander.app.internal.store.Storage;
+import dev.highlander.app.internal.store.StoreMaintenance;
+import dev.highlander.app.internal.store.StoreSite;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.CompactedException;
@@ -27,7 +34,11 @@ import dev.highlander.controlplane.store.journal.JournalStore;
 import dev.highlander.controlplane.store.postgres.PostgresLog;
 import dev.highlander.controlplane.store.postgres.PostgresStore;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testsupport.server.PostgresServer;
+import dev.highlander.workloads.render.Marks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -48,6 +59,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code highlander store}, as its user runs it. */
 class StoreCommandTest {
     private static final Range ALL = Range.collection("configmaps");
+    private static final Key JOB_RECORD = new Key("workloadrecords." + CustomResources.GROUP, "default",
+            "cronjob.invoices");
 
     @TempDir
     Path folder;
@@ -98,6 +111,34 @@ class StoreCommandTest {
         return lines;
     }
 
+    /** A job that has last run in 2001. */
+    private static void addJobRecord(Store store) {
+        store.commit(Change.create(new Key("namespaces", "", "default"), document("{}", Map.of()))).join();
+        store.commit(Change.create(JOB_RECORD, document(
+                """
+                        {"spec": {"schedule": {"expression": "@yearly", "timeZone": "UTC", "cursor": "2001-01-01T00:00:00Z"}}}""",
+                Map.of(Marks.TENANT, "default", Marks.APP, "invoices", Marks.KIND, WorkloadKind.CRON_JOB.type()))))
+                .join();
+    }
+
+    private static Document document(String json, Map<String, String> labels) {
+        SplitObject split = SplitObject.encode(Json.readObject(json.getBytes(StandardCharsets.UTF_8)));
+        return new Document(split.head(), split.tail(), new Index("", labels, List.of(), Map.of()));
+    }
+
+    private void assertTimesSince2001AreMissed(Store store) {
+        assertThat(said).contains("highlander run default/invoices --from 2002-01-01T00:00:00Z");
+        JsonNode schedule = Json.readObject(requireNonNull(store.view().get(JOB_RECORD)).bytes()).at("/spec/schedule");
+        assertThat(schedule.path("cursor").asText()).isGreaterThan("2025").isEqualTo(schedule.path("missed").asText());
+    }
+
+    /** Opens a store as a server does. */
+    private void start(Storage storage) throws IOException {
+        try (DataDirectory directory = DataDirectory.take(home())) {
+            storage.open(directory, StoreOptions.defaults(), LossRecovery.NONE).close();
+        }
+    }
+
     private PublicKey signingKey() throws IOException {
         return ClusterPki.open(home().resolve("pki"), List.of(), InstantSource.system()).serviceAccountKey()
                 .getPublic();
@@ -144,6 +185,58 @@ class StoreCommandTest {
     }
 
     @Test
+    void theTimesUpToARestoreCountAsMissed() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        signingKey();
+        try (Store store = journal()) {
+            addJobRecord(store);
+        }
+        succeeds("backup", file);
+        String digest = said.replaceFirst("(?s).*(digest \\w+).*", "$1");
+
+        succeeds("restore", file, "--replace");
+
+        assertThat(said).contains(digest);
+        try (Store store = journal()) {
+            assertTimesSince2001AreMissed(store);
+        }
+    }
+
+    @Test
+    void aMigratedJournalIsRefusedEvenAfterItsRemovalUntilObjectsAreBroughtBack() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        signingKey();
+        try (Store store = journal()) {
+            add(store, "a");
+        }
+        succeeds("backup", file);
+        StoreMaintenance maintenance = new StoreMaintenance(home(), new KeyFolder(home().resolve("pki")),
+                InstantSource.system(), new PrintWriter(new StringWriter()));
+        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
+
+        maintenance.migrate(maintenance.journal(), other, false);
+
+        String refusal = "were migrated to " + other;
+        assertThatThrownBy(() -> start(new Storage.Journal())).hasMessageContaining(refusal);
+        assertThatThrownBy(() -> maintenance.migrate(maintenance.journal(), other, true)).hasMessageContaining(refusal);
+        refuses(refusal, "backup", file);
+        FileTree.delete(home().resolve("store"));
+        assertThatThrownBy(() -> start(new Storage.Journal())).hasMessageContaining(refusal);
+
+        maintenance.migrate(other, maintenance.journal(), true);
+        start(new Storage.Journal());
+    }
+
+    @Test
+    void aServerOfADatabaseBeginsNoJournalButKeepsOneThatItHas() throws IOException {
+        Files.writeString(Files.createDirectories(home()).resolve("store-seen"), "");
+        assertThatThrownBy(() -> start(new Storage.Journal())).hasMessageContaining("give --store");
+
+        journal().close();
+        start(new Storage.Journal());
+    }
+
+    @Test
     void aStoreRefusesServersAndBackupsWithOtherKeysUntilTheyAreReplaced() throws Exception {
         Path ownFolder = home().resolve("pki");
         Path otherFolder = folder.resolve("other");
@@ -173,7 +266,7 @@ class StoreCommandTest {
         List<String> before;
         try (Store store = journal()) {
             add(store, "a");
-            add(store, "b");
+            addJobRecord(store);
             before = dump(store);
             add(store, "damaged");
             add(store, "after");
@@ -184,11 +277,14 @@ class StoreCommandTest {
         Files.write(segment, bytes);
         assertThatThrownBy(this::journal).hasMessageContaining("highlander store repair");
         assertThat(run("check")).isEqualTo(1);
-        assertThat(said).contains("is damaged at offset", "2 objects");
+        assertThat(said).contains("is damaged at offset", "3 objects");
         refuses("is damaged at offset", "backup", folder.resolve("backup.zip").toString());
 
         succeeds("repair");
 
+        try (Store store = journal()) {
+            assertTimesSince2001AreMissed(store);
+        }
         assertThat(copies("store.damaged").getFirst().resolve(segment.getFileName())).hasBinaryContent(bytes);
         succeeds("check");
         try (Store store = journal()) {
@@ -212,17 +308,21 @@ class StoreCommandTest {
     @Tag("long")
     void objectsMigrateToPostgresAndBack() throws IOException {
         try (PostgresServer postgres = PostgresServer.start()) {
-            String url = "host=127.0.0.1 user=postgres port=" + postgres.port();
+            String url = "host=127.0.0.1 user=postgres password=hidden-word port=" + postgres.port();
             String file = folder.resolve("backup.zip").toString();
             PostgresStoreConfig config = SharedStoreOptions.builder("--store", url, null, Map.of()).build();
             signingKey();
             List<String> dump;
             try (Store store = journal()) {
                 add(store, "a");
+                addJobRecord(store);
                 dump = dump(store);
             }
 
             succeeds("migrate", "--to", url);
+            assertThatThrownBy(() -> start(new Storage.Journal()))
+                    .hasMessageContaining("migrated to postgres://postgres@127.0.0.1:" + postgres.port())
+                    .hasMessageNotContaining("hidden-word");
             Path seen = home().resolve("store-seen");
             try (Store store = PostgresStore.open(config, seen, StoreOptions.defaults())) {
                 assertThat(dump(store)).isEqualTo(dump);
@@ -239,6 +339,7 @@ class StoreCommandTest {
             succeeds("restore", file, "--store", url, "--replace");
             try (Store store = PostgresStore.open(config, seen, StoreOptions.defaults())) {
                 assertThat(dump(store)).isEqualTo(dump);
+                assertTimesSince2001AreMissed(store);
             }
 
             awaitStopped(config);
@@ -246,6 +347,13 @@ class StoreCommandTest {
             try (Store store = journal()) {
                 assertThat(dump(store)).isEqualTo(dump);
             }
+            start(new Storage.Journal());
+            assertThatThrownBy(() -> start(new Storage.Shared(config)))
+                    .hasMessageContaining("migrated to " + home().resolve("store"));
+
+            awaitStopped(config);
+            succeeds("migrate", "--to", url, "--replace");
+            start(new Storage.Shared(config));
         }
     }
 

@@ -4,6 +4,8 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.internal.backlog.LostTimes;
+import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.AttemptReporter;
 import dev.highlander.workloads.internal.pipeline.apply.ExitRecorder;
@@ -19,6 +21,8 @@ import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.StatusWriter;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Timestamps;
+import java.time.Instant;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +40,28 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
         if (snapshot.main().isEmpty()) {
             metrics.absent(snapshot.key());
         }
+    }
+
+    /**
+     * Records the times up to the restore of a cron job as missed, because they may have run after the backup. Call it before the
+     * {@link #claim}, after which the resource no longer looks restored.
+     *
+     * @return whether there were such times, which makes the snapshot outdated
+     */
+    boolean missTimesBeforeRestore(Snapshot snapshot) {
+        Instant restoredAt = Timestamps.orEpoch(snapshot.owner().orElseThrow().getMetadata().getCreationTimestamp());
+        LostTimes lost = LostTimes.of(snapshot.history(), restoredAt, snapshot.defaultZone());
+        if (lost.ranges().isEmpty()) {
+            return false;
+        }
+        WorkloadKey key = snapshot.key();
+        records.save(api, key, snapshot.record(), lost.history());
+        for (TimeRange range : lost.ranges()) {
+            log.warn(
+                    "scheduled times before a restore count as missed workload=\"{}\" remedy=\"if they have not run: {}\"",
+                    key, range.backfillCommand(key.namespace() + "/" + key.name()));
+        }
+        return true;
     }
 
     /** Writes our epoch on the custom resource, and the finalizer unless it is refused or shadowed. */

@@ -82,6 +82,9 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
             return plan.requeueAfter();
         }
         if (Restores.isRestored(snapshot)) {
+            if (books.missTimesBeforeRestore(snapshot)) {
+                return Optional.of(Plan.SOON);
+            }
             provisioner.continueEpochs(snapshot);
         }
         Snapshot claimed = books.claim(snapshot, plan);

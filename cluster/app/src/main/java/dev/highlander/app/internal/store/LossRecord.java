@@ -38,6 +38,12 @@ public record LossRecord(Map<String, Long> reports, String writer, long time, bo
     private static final Duration REPORTED_FOR = Duration.ofMinutes(15);
     /** A notification has room for so many. */
     private static final int LISTED_BACKFILLS = 2;
+    private static final String STORE_COMMAND = "highlander store";
+
+    /** The record of a restore or a repair by {@code highlander store}, which has marked the objects itself. */
+    static LossRecord ofRestore(Instant until, List<String> backfills) {
+        return new LossRecord(Map.of(), STORE_COMMAND, until.getEpochSecond(), false, backfills, true);
+    }
 
     static LossRecord of(Entry entry) {
         return Json.mapper().convertValue(Json.readObject(entry.bytes()), LossRecord.class);
@@ -85,8 +91,9 @@ public record LossRecord(Map<String, Long> reports, String writer, long time, bo
             return loss + "; no scheduled time is repeated or given up. Use synchronous replication";
         }
         int listed = Math.min(backfills.size(), LISTED_BACKFILLS);
+        String others = writer.equals(STORE_COMMAND) ? "; `" + STORE_COMMAND + "` has printed " : "; the log has ";
         return loss + ". Times that may have run count as missed; if they have not: "
                 + String.join("; ", backfills.subList(0, listed))
-                + (listed < backfills.size() ? "; the log has " + (backfills.size() - listed) + " more" : "");
+                + (listed < backfills.size() ? others + (backfills.size() - listed) + " more" : "");
     }
 }

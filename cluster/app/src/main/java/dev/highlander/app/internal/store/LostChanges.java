@@ -57,7 +57,7 @@ public final class LostChanges implements LossRecovery {
         }
         WorkloadProgress progress = WorkloadProgress.of(current, loss.known());
         if (record.writer().equals(process)) {
-            List<Change> changes = progress.repair(record.complete(), new UnfinishedWork(record.until()));
+            List<Change> changes = progress.repair(record.complete(), progress.unfinishedAt(record.until()));
             return Optional.of(changes.isEmpty() ? List.of(record.finished().replacing(stored)) : changes);
         }
         LossRecord next = agree(record, progress, loss);
@@ -97,7 +97,7 @@ public final class LostChanges implements LossRecovery {
     private LossRecord becomeWriter(LossRecord record, WorkloadProgress progress, boolean complete) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         // A trial, because a repaired object no longer shows which times were given up.
-        UnfinishedWork work = new UnfinishedWork(now);
+        UnfinishedWork work = progress.unfinishedAt(now);
         List<Change> _ = progress.repair(complete, work);
         return new LossRecord(record.reports(), process, now.getEpochSecond(), complete,
                 Stream.concat(record.backfills().stream(), work.backfills().stream()).distinct().toList(), false);

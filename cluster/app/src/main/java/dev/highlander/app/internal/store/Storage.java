@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.journal.JournalDirectory;
 import dev.highlander.controlplane.store.journal.JournalStore;
 import dev.highlander.controlplane.store.memory.MemoryStore;
 import dev.highlander.controlplane.store.postgres.ChangesLostException;
@@ -11,6 +12,7 @@ import dev.highlander.controlplane.store.postgres.PostgresStore;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Where a cluster keeps its objects. */
@@ -33,22 +35,41 @@ public sealed interface Storage {
      * Opens the store.
      *
      * @throws dev.highlander.controlplane.store.StoreException if it cannot be used; the message says what to do
+     * @throws UserError if the cluster's objects are in another store
      */
-    default Store open(DataDirectory directory, StoreOptions limits, LossRecovery recovery) {
+    default Store open(DataDirectory directory, StoreOptions limits, LossRecovery recovery) throws IOException {
+        Path seen = directory.resolve("store-seen");
         return switch (this) {
             case Memory _ -> MemoryStore.open(limits);
-            case Journal _ -> JournalStore.open(directory.resolve("store"), limits);
-            case Shared(PostgresStoreConfig database) ->
-                open(database, directory.resolve("store-seen"), limits, recovery);
+            case Journal _ -> open(directory.resolve("store"), seen, limits);
+            case Shared(PostgresStoreConfig database) -> open(database, seen, limits, recovery);
         };
     }
 
+    private static Store open(Path journal, Path seen, StoreOptions limits) throws IOException {
+        Migrated.requireUnmarked(journal);
+        if (Files.exists(seen) && !JournalDirectory.exists(journal)) {
+            throw new UserError(
+                    "this data directory belongs to a cluster in a database, whose jobs a new store would run a"
+                            + " second time; give --store, or remove " + seen + " to start an empty cluster");
+        }
+        return JournalStore.open(journal, limits);
+    }
+
     private static Store open(PostgresStoreConfig database, Path memory, StoreOptions limits, LossRecovery recovery) {
+        Store store;
         try {
-            return PostgresStore.open(database, memory, limits, recovery);
+            store = PostgresStore.open(database, memory, limits, recovery);
         } catch (ChangesLostException e) {
             throw new UserError(e.getMessage() + ". Bring the newer data back; or start once with "
                     + SharedStoreOptions.ACCEPT_LOSS + ", which accepts the loss and makes all clients relist");
+        }
+        try {
+            Migrated.requireUnmarked(store.view(), database.toString());
+            return store;
+        } catch (UserError e) {
+            store.close();
+            throw e;
         }
     }
 

@@ -10,6 +10,7 @@ import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.backup.Backup;
 import dev.highlander.controlplane.store.backup.Contents;
+import dev.highlander.controlplane.store.timeline.Root;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -78,6 +79,7 @@ public final class StoreMaintenance {
         Contents _ = existing(site);
         try (DataDirectory _ = DataDirectory.take(home)) {
             Contents contents = existing(site);
+            site.requireNotMigrated(contents);
             if (contents.damage() == null) {
                 out.println(site + " is whole, nothing was changed: " + describe(contents));
                 return;
@@ -89,13 +91,14 @@ public final class StoreMaintenance {
             }
             out.println("damaged: " + contents.damage());
             out.println("the files as they were are kept in " + site.keepCopy(contents, stamped("store.damaged")));
-            install(contents, site);
+            installOlder(contents.root(), site);
             out.println("any changes after revision " + contents.root().revision() + " are lost");
         }
     }
 
     public void backup(StoreSite site, Path file) throws IOException {
         Contents contents = whole(site);
+        site.requireNotMigrated(contents);
         Map<String, String> files = keys.read();
         if (!files.containsKey("ca.key")) {
             throw new UserError(
@@ -134,7 +137,8 @@ public final class StoreMaintenance {
                 keys.replaceWith(backup.keys());
                 out.println("restored " + backup.keys().size() + " key files to " + keys.path());
             }
-            install(Contents.whole(backup.root()), site);
+            out.println("read " + file + ": " + describe(Contents.whole(backup.root())));
+            installOlder(backup.root(), site);
         }
     }
 
@@ -143,6 +147,7 @@ public final class StoreMaintenance {
             from.requireStopped();
             to.requireStopped();
             Contents contents = whole(from);
+            from.requireNotMigrated(contents);
             makeRoom(to, replace);
             install(contents, to);
             if (!whole(from).root().revision().equals(contents.root().revision())) {
@@ -153,7 +158,8 @@ public final class StoreMaintenance {
             if (from instanceof StoreSite.Journal) {
                 new NodeName(home, contents.root()).migrateToSharedStore(Configuration.hostName());
             }
-            out.println(from + " is left as it was; from now on start "
+            from.markMigrated(contents, to, clock.instant());
+            out.println(from + " can no longer be used; from now on start "
                     + (to instanceof StoreSite.Database ? "with --store" : "without --store"));
         }
     }
@@ -189,6 +195,14 @@ public final class StoreMaintenance {
                     + " objects readable); give --replace to replace it (a copy is kept)");
         }
         out.println("what it held is kept in " + site.keepCopy(held, stamped("store.replaced")));
+    }
+
+    private void installOlder(Root older, StoreSite site) throws IOException {
+        OlderObjects objects = OlderObjects.of(older, clock.instant());
+        install(objects.contents(), site);
+        for (String command : objects.backfills()) {
+            out.println("scheduled times that may have run count as missed; if they have not: " + command);
+        }
     }
 
     private void install(Contents contents, StoreSite site) throws IOException {

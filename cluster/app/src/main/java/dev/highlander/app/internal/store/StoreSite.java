@@ -39,6 +39,16 @@ public sealed interface StoreSite {
     /** Replaces the contents, and returns the new revision, which has never been used. */
     Revision replaceWith(Contents contents, Instant now) throws IOException;
 
+    /** Keeps servers and commands from using the store, until its contents are replaced. */
+    void markMigrated(Contents held, StoreSite to, Instant now) throws IOException;
+
+    /**
+     * Checks that the store was not left behind by a migration.
+     *
+     * @throws UserError naming the new store
+     */
+    void requireNotMigrated(Contents held) throws IOException;
+
     /** The journal in a data directory. */
     record Journal(Path directory) implements StoreSite {
         @Override
@@ -67,8 +77,19 @@ public sealed interface StoreSite {
                 Revision reached = read().map(held -> held.root().revision()).orElse(Revision.ZERO);
                 Root root = contents.atUnusedRevision(Collections.max(List.of(reached, files.highestNamed())), now);
                 files.replaceWith(root);
+                Migrated.unmark(directory);
                 return root.revision();
             }
+        }
+
+        @Override
+        public void markMigrated(Contents held, StoreSite to, Instant now) throws IOException {
+            Migrated.mark(directory, to.toString());
+        }
+
+        @Override
+        public void requireNotMigrated(Contents held) throws IOException {
+            Migrated.requireUnmarked(directory);
         }
 
         @Override
@@ -102,6 +123,16 @@ public sealed interface StoreSite {
         @Override
         public Revision replaceWith(Contents contents, Instant now) {
             return new PostgresLog(config).replaceWith(contents, now);
+        }
+
+        @Override
+        public void markMigrated(Contents held, StoreSite to, Instant now) {
+            Revision _ = replaceWith(Contents.whole(Migrated.mark(held.root(), to.toString())), now);
+        }
+
+        @Override
+        public void requireNotMigrated(Contents held) {
+            Migrated.requireUnmarked(held.root(), toString());
         }
 
         @Override

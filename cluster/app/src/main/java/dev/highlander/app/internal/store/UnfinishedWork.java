@@ -1,11 +1,13 @@
 package dev.highlander.app.internal.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.internal.saved.SavedZone;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Index;
+import dev.highlander.controlplane.store.View;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.reconcile.internal.StartClaim;
@@ -15,20 +17,27 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.backlog.LostTimes;
 import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Marks what may have happened among lost changes, so that it does not happen again. Marking twice changes nothing more. */
 final class UnfinishedWork {
     private final Instant until;
+    private final View objects;
+    /** By tenant. */
+    private final Map<String, ZoneId> defaultZones = new HashMap<>();
     private final List<String> backfills = new ArrayList<>();
 
-    /** {@code until} is the end of the lost period. */
-    UnfinishedWork(Instant until) {
+    /** {@code until} is the end of the lost period, and {@code objects} have the saved workloads. */
+    UnfinishedWork(Instant until, View objects) {
         this.until = until;
+        this.objects = objects;
     }
 
     /** The object with its marks, if it needs any. */
@@ -42,7 +51,9 @@ final class UnfinishedWork {
             }
         } else if (WorkloadKind.CRON_JOB.type().equals(index.labels().get(Marks.KIND))) {
             if (collection.equals(WorkloadProgress.RECORDS)) {
-                missTimes(object, entry.key().namespace() + "/" + index.labels().get(Marks.APP));
+                ZoneId defaultZone = defaultZones.computeIfAbsent(index.labels().getOrDefault(Marks.TENANT, ""),
+                        tenant -> SavedZone.of(objects, tenant).orElseGet(ZoneId::systemDefault));
+                missTimes(object, entry.key().namespace() + "/" + index.labels().get(Marks.APP), defaultZone);
             } else if (collection.equals(WorkloadProgress.JOBS)) {
                 markJob(object);
             } else if (collection.equals(WorkloadProgress.PODS)) {
@@ -69,17 +80,23 @@ final class UnfinishedWork {
         }
     }
 
-    private void missTimes(ObjectNode record, String workload) {
+    private void missTimes(ObjectNode record, String workload, ZoneId defaultZone) {
         if (!record.hasNonNull("spec")) {
             return;
         }
-        LostTimes lost = LostTimes.of(Json.mapper().convertValue(record.get("spec"), RunHistory.class), until,
-                ZoneId.systemDefault());
+        RunHistory before = Json.mapper().convertValue(record.get("spec"), RunHistory.class);
+        LostTimes lost = LostTimes.of(before, until, defaultZone);
         for (TimeRange range : lost.ranges()) {
             backfills.add(range.backfillCommand(workload));
         }
-        if (!lost.ranges().isEmpty()) {
-            record.set("spec", Json.mapper().valueToTree(lost.history()));
+        RunHistory after = lost.history();
+        RunHistory.Schedule schedule = after.schedule();
+        // Unless a zone is saved, the leader may have another one than this process, and so other times before the end.
+        if (schedule.timeZone().isEmpty() && Timestamps.parse(schedule.cursor()).filter(until::isAfter).isPresent()) {
+            after = after.with(new RunHistory.Schedule(schedule.expression(), "", until.toString(), schedule.missed()));
+        }
+        if (!after.equals(before)) {
+            record.set("spec", Json.mapper().valueToTree(after));
         }
     }
 

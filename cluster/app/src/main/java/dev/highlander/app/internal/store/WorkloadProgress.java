@@ -11,6 +11,7 @@ import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.workloads.render.Marks;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -64,6 +65,10 @@ final class WorkloadProgress {
 
     Set<String> nodes() {
         return keys("nodes").stream().map(Key::name).collect(Collectors.toSet());
+    }
+
+    UnfinishedWork unfinishedAt(Instant until) {
+        return new UnfinishedWork(until, remembered == null ? current : remembered);
     }
 
     /** The changes that are still needed. Unless the remembered state is {@code complete}, unfinished work is marked. */

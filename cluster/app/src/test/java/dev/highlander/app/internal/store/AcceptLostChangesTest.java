@@ -87,7 +87,7 @@ class AcceptLostChangesTest {
 
             assertThat(ofTheJob).map(Key::collection).contains(WorkloadProgress.JOBS, WorkloadProgress.PODS,
                     WorkloadProgress.RECORDS);
-            assertThat(WorkloadProgress.of(empty, real).repair(true, new UnfinishedWork(Instant.EPOCH)))
+            assertThat(WorkloadProgress.of(empty, real).repair(true, new UnfinishedWork(Instant.EPOCH, Root.EMPTY)))
                     .map(Change::key)
                     .containsAll(ofTheJob);
         }

@@ -112,6 +112,26 @@ class LostChangesTest {
         assertThat(get(OLD_POD).at("/metadata/annotations").has(StartClaim.IN_DOUBT)).isTrue();
     }
 
+    @Test
+    void aScheduleWithoutAZoneContinuesFromTheRepairInEveryZone() {
+        put(RECORD, "{'spec': {'schedule': {'expression': '0 0 1 1 *', 'cursor': '2027-02-01T00:00:00Z'}}}");
+        acceptLoss();
+        assertThat(cursor()).isEqualTo(now.toString());
+    }
+
+    @Test
+    void aRestoreMarksWhatMayHaveRunSinceAndReportsIt() throws IOException {
+        database = OlderObjects.of(seenByOne, now).contents().root();
+
+        assertThat(cursor()).isEqualTo("2027-03-01T12:03:00Z");
+        assertThat(get(JOB).at("/spec/template/metadata/annotations").has(StartClaim.IN_DOUBT)).isTrue();
+        assertThat(lease(LEASE).isFree()).isFalse();
+        assertThat(requireNonNull(database.get(RECORD)).modified()).as("no client has seen it")
+                .isGreaterThan(seenByTwo.revision());
+        assertThat(LossRecord.problem(database, now)).get().asString()
+                .endsWith("highlander run default/billing --from 2027-03-01T12:02:00Z --to 2027-03-01T12:03:00Z");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void anotherServerFinishesForAWriterThatFails(int writes) {
@@ -289,7 +309,8 @@ class LostChangesTest {
     }
 
     private void recordRun(String time) {
-        put(RECORD, "{'spec': {'schedule': {'expression': '* * * * *', 'cursor': '2027-03-01T" + time + ":00Z'}}}");
+        put(RECORD, "{'spec': {'schedule': {'expression': '* * * * *', 'timeZone': 'UTC', 'cursor': '2027-03-01T"
+                + time + ":00Z'}}}");
     }
 
     private String cursor() {
