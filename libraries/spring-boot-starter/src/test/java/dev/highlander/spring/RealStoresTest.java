@@ -126,6 +126,16 @@ class RealStoresTest {
     }
 
     @Test
+    void theNumberOfRedisReplicasCanBeSet(@TempDir Path folder) {
+        try (RedisServer server = RedisServer.start(folder)) {
+            // As a primary that has lost its only replica stores it.
+            server.raw(raw -> raw.set("highlander:highlander-replicas", "1 earlier"));
+            with(new LettuceConnectionFactory(HOST, server.port())).withPropertyValues("highlander.redis.replicas=0")
+                    .run(context -> assertThat(health(context)).isEqualTo("UP"));
+        }
+    }
+
+    @Test
     void aRoleThatMayNotCreateTheTablesStopsTheStart() {
         PostgresServer server = PostgresServer.shared();
         String database = server.emptyDatabase();

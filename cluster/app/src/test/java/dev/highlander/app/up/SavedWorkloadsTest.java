@@ -236,6 +236,8 @@ class SavedWorkloadsTest {
             one.disconnect();
         }
 
+        // This also waits for the tick, which still writes to the temporary folder.
+        assertThat(one.deploy(Set.of(), false, false)).isPresent();
         assertThat(applied.getFirst().workloads()).isEqualTo(load("two").config().workloads());
     }
 
