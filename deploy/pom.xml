@@ -62,7 +62,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>openshift-model-monitoring</artifactId>
-      <version>${fabric8.version}</version>
+      <version>7.9.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

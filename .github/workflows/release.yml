@@ -23,7 +23,7 @@ jobs:
     steps:
       - run: >
           apt-get update && apt-get install -y --no-install-recommends
-          ca-certificates git bzip2 maven gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+          ca-certificates git bzip2 gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
       - uses: actions/checkout@v5
         with:
           persist-credentials: false

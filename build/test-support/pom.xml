@@ -16,7 +16,6 @@
   <description>Ports, servers, waits and the rules for skips, for our own tests. No API, and not published.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>

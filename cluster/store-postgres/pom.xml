@@ -17,7 +17,7 @@
 
   <properties>
     <!-- What the PostgreSQL driver asks for. -->
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
   </properties>
 
   <dependencies>

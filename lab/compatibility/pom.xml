@@ -17,7 +17,7 @@
 
   <properties>
     <client-java.version>27.0.1</client-java.version>
-    <helm-java.version>0.0.19</helm-java.version>
+    <helm-java.version>0.0.21</helm-java.version>
   </properties>
 
   <dependencies>

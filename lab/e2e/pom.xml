@@ -17,8 +17,8 @@
 
   <properties>
     <!-- For the CSI driver of the tests. -->
-    <grpc.version>1.76.0</grpc.version>
-    <protobuf.version>4.33.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
   </properties>
 
   <dependencies>

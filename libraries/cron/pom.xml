@@ -15,10 +15,6 @@
   <name>Highlander :: libraries/cron</name>
   <description>When a schedule is due, in the dialect of Kubernetes' cron jobs.</description>
 
-  <properties>
-    <java.release>${java.library.release}</java.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.cronutils</groupId>

@@ -16,7 +16,6 @@
   <description>Operators of which all replicas act, each object with exactly one of them.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <operator-sdk.newest.version>5.5.0</operator-sdk.newest.version>
   </properties>

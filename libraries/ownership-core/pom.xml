@@ -15,10 +15,6 @@
   <name>Highlander :: libraries/ownership-core</name>
   <description>Lease, epoch, elector: exactly one owner, without network or Kubernetes.</description>
 
-  <properties>
-    <java.release>${java.library.release}</java.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>

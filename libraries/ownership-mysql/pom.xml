@@ -15,10 +15,6 @@
   <name>Highlander :: libraries/ownership-mysql</name>
   <description>Leases in MySQL or MariaDB, through the application's JDBC driver.</description>
 
-  <properties>
-    <java.release>${java.library.release}</java.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

@@ -16,9 +16,8 @@
   <description>Leases in PostgreSQL: the database's clock, LISTEN/NOTIFY, the death of a session noticed at once.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <!-- What the PostgreSQL driver asks for. -->
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
   </properties>
 
   <dependencies>

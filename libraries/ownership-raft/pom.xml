@@ -16,7 +16,6 @@
   <description>Leases and a small map, replicated by Raft among the processes themselves; no outside store.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <!-- Tests of real nodes mostly wait for timeouts, so those marked CONCURRENT run side by side. -->
     <test.jvm.arguments>
       -Djunit.jupiter.execution.parallel.enabled=true

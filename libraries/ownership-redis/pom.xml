@@ -15,10 +15,6 @@
   <name>Highlander :: libraries/ownership-redis</name>
   <description>Leases in Redis: scripts, the server's clock, wake-ups by publish/subscribe.</description>
 
-  <properties>
-    <java.release>${java.library.release}</java.release>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

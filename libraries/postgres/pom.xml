@@ -16,9 +16,8 @@
   <description>Connections to PostgreSQL as libpq makes them, for the lease store and the object store.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <!-- What the PostgreSQL driver asks for. -->
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
   </properties>
 
   <dependencies>

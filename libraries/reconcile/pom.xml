@@ -16,7 +16,6 @@
   <description>The loop: work queue, controller, informer wiring, back-off.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 

@@ -16,7 +16,6 @@
   <description>Our nouns: workload types, their CRDs, the config file, validation.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 

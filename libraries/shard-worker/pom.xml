@@ -16,7 +16,6 @@
   <description>The worker's side of sharding: the ring, a shard's membership and its processors.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 

@@ -16,7 +16,6 @@
   <description>A ShedLock LockProvider on any of Highlander's lease stores.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
   </properties>
 

@@ -16,10 +16,9 @@
   <description>Scheduled methods that run once across replicas, and leader election, for Spring Boot 3.5 and 4.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <!-- Those of the oldest supported Spring Boot. -->
     <jedis.version>6.0.0</jedis.version>
-    <narayana.version>7.2.2.Final</narayana.version>
+    <narayana.version>7.3.4.Final</narayana.version>
     <atomikos.version>6.0.0</atomikos.version>
     <!-- Only for tests: the starter reads its settings by name. -->
     <redisson.version>4.3.1</redisson.version>

@@ -15,10 +15,6 @@
   <name>Highlander :: libraries/tls</name>
   <description>Reads keys and certificates in PEM, and reloads them when their files change. Needs only the JDK.</description>
 
-  <properties>
-    <java.release>${java.library.release}</java.release>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

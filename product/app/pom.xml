@@ -120,7 +120,7 @@
       <!-- Jib's own is older than the embedded cluster needs. -->
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
-      <version>33.4.8-jre</version>
+      <version>33.8.0-jre</version>
     </dependency>
     <dependency>
       <!-- Jib's transport, which is given a trust store. -->

@@ -61,14 +61,14 @@
         <dependency>
           <groupId>org.seleniumhq.selenium</groupId>
           <artifactId>selenium-chrome-driver</artifactId>
-          <version>4.53.0</version>
+          <version>4.55.0</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <!-- Only for the axe.min.js in it. -->
           <groupId>com.deque.html.axe-core</groupId>
           <artifactId>selenium</artifactId>
-          <version>4.10.1</version>
+          <version>4.14.1</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -16,7 +16,6 @@
   <description>The shard manager, which assigns each key to one worker.</description>
 
   <properties>
-    <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 

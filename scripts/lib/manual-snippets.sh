@@ -23,17 +23,17 @@ write_project() { # NAME DEPENDENCIES [BOM [PARENT]]; sets $sources
   <groupId>com.example</groupId><artifactId>manual-$1</artifactId><version>1</version>
   <properties>
     <highlander.version>$("$home/scripts/version")</highlander.version>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
   </properties>
   <repositories>$(snippet libraries/libraries.md xml '<repository>')</repositories>
   <dependencyManagement><dependencies>$(snippet libraries/libraries.md xml highlander-bom)${3:-}</dependencies></dependencyManagement>
   <dependencies>$2</dependencies>
   <build><plugins>
-    <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-    <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.15.0</version></plugin>
-    <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
+    <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+    <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
+    <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
     <plugin>
-      <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+      <artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version>
       <executions><execution><goals><goal>build-classpath</goal></goals></execution></executions>
       <configuration><includeScope>runtime</includeScope><outputFile>target/classpath</outputFile></configuration>
     </plugin>
@@ -88,7 +88,7 @@ start_logged() { "${@:2}" >"$work/$1.log" 2>&1 & started+=($!); } # NAME COMMAND
 start_project() { # NAME CLASS ARGUMENT...
   local target=$work/examples/manual-$1/target
   say "starting the manual's $1 project"
-  start_logged "$1" "$java21/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$target/classes:$(<"$target/classpath")" "${@:2}"
+  start_logged "$1" "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$target/classes:$(<"$target/classpath")" "${@:2}"
 }
 
 # Kills the project, which as a lone operator would wait for a successor, and then stops its server.

@@ -1,5 +1,5 @@
 name: Toolchain
-description: Installs a JDK 25 and micromamba, which the scripts expect on a Debian machine.
+description: Installs a JDK 25, Maven 3.10, Node.js 26 and micromamba, which the scripts expect on a Debian machine.
 runs:
   using: composite
   steps:
@@ -11,6 +11,12 @@ runs:
         distribution: temurin
         java-version: 25
         cache: maven
+    - uses: stCarolas/setup-maven@v5
+      with:
+        maven-version: 3.10.3
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v2
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

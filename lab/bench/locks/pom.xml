@@ -37,7 +37,7 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-redis-spring</artifactId>
-      <version>${shedlock.version}</version>
+      <version>7.10.1</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

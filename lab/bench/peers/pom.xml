@@ -16,8 +16,8 @@
   <description>Clients of other libraries, for "highlander bench election" and "highlander bench raft". Not part of what is shipped.</description>
 
   <properties>
-    <jetcd.version>0.8.6</jetcd.version>
-    <redisson.version>4.0.0</redisson.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <redisson.version>4.9.0</redisson.version>
     <!-- The plain JDBC provider; the root pom has the version for highlander-shedlock. -->
     <shedlock.version>6.9.2</shedlock.version>
   </properties>

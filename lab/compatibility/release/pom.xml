@@ -194,4 +194,35 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- For Build.librariesOfReleases. The releases call constructors that fabric8 7.9 lacks, and define a function that CEL 0.15 has too. -->
+          <execution>
+            <id>libraries-of-the-releases</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <item><groupId>io.fabric8</groupId><artifactId>kubernetes-model-core</artifactId><version>7.8.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>cel</artifactId><version>0.14.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>common</artifactId><version>0.14.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>compiler</artifactId><version>0.14.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>protobuf</artifactId><version>0.14.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>runtime</artifactId><version>0.14.0</version></item>
+                <item><groupId>dev.cel</groupId><artifactId>v1alpha1</artifactId><version>0.14.0</version></item>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -36,8 +36,7 @@ class ScriptsTest {
 
     @BeforeEach
     void createCheckout() throws IOException {
-        for (String file : List.of("highlander", "pom.xml", "README.md", "docs/install.md", "build/link-jdk",
-                "scripts/release",
+        for (String file : List.of("highlander", "pom.xml", "README.md", "docs/install.md", "scripts/release",
                 "scripts/version", "deploy/archive/lib/jvm-options.sh")) {
             Files.createDirectories(home.resolve(file).getParent());
             Files.copy(Path.of("..", file), home.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
@@ -74,24 +73,15 @@ class ScriptsTest {
     }
 
     @Test
-    void mavenGetsALinkToTheSameJdk() throws Exception {
-        Path link = Files.createSymbolicLink(home.resolve("link"), home.resolve("bin"));
-
-        run("build/link-jdk link", 0);
-
-        assertThat(Files.readSymbolicLink(link)).isEqualTo(jdk);
-    }
-
-    @Test
     void theScriptsStartFromACheckoutWithAutocrlf() throws Exception {
         Tools.require("git");
         Files.copy(Path.of("../.gitattributes"), home.resolve(".gitattributes"));
-        run("git init --quiet && git add .gitattributes highlander build", 0);
+        run("git init --quiet && git add .gitattributes highlander scripts", 0);
 
         run("git -c core.autocrlf=true checkout-index --all --prefix=windows/", 0);
 
         assertThat(run("windows/highlander --java-home", 0)).isEqualToIgnoringNewLines(jdk.toString());
-        run("windows/build/link-jdk link", 0);
+        run("cp pom.xml windows && windows/scripts/version", 0);
     }
 
     @ParameterizedTest

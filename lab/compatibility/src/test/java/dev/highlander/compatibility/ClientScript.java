@@ -32,7 +32,7 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
             List.of("-e", "require 'kubeclient'"), "ruby-kubeclient of Debian");
     static final ClientScript JAVASCRIPT = new ClientScript("JavaScript", "client_node.mjs", List.of("node"),
             List.of("--input-type=module", "-e", "import '@kubernetes/client-node'"),
-            "node 20, npm and its registry, for @kubernetes/client-node");
+            "Node.js 26, npm and its registry, for @kubernetes/client-node");
 
     /**
      * Installs any npm dependencies, and copies the program.

@@ -183,7 +183,7 @@ final class Electors {
     private record Candidacy(long number, Elector elector, @Nullable Elector presence) {
         /** The presence lease goes first, so that nobody hands over to a process that is leaving. */
         CompletionStage<Void> stop() {
-            return hide().thenCombine(elector.stop(), (ignored, unused) -> null);
+            return hide().thenCombine(elector.stop(), (_, _) -> null);
         }
 
         CompletionStage<Void> hide() {

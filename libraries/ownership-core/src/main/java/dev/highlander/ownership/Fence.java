@@ -27,7 +27,7 @@ public interface Fence {
 
     /** Returns a fence that accepts everything, for an owner whose writes all check the epoch themselves. */
     static Fence none() {
-        return (ignored, unused, epoch) -> CompletableFuture.completedFuture(new Answer(true, epoch));
+        return (_, _, epoch) -> CompletableFuture.completedFuture(new Answer(true, epoch));
     }
 
     /**

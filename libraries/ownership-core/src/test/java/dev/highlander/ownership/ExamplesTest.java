@@ -76,7 +76,7 @@ class ExamplesTest {
         }
         Stream<String> listed = read(root().resolve("docs/libraries/libraries.md")).lines()
                 .filter(line -> line.startsWith("| `highlander-"))
-                .flatMap(row -> Pattern.compile("`(.*?)`").matcher(row.split("\\|", -1)[5]).results())
+                .flatMap(row -> Pattern.compile("`(.*?)`").matcher(row.split("\\|", -1)[4]).results())
                 .map(name -> name.group(1));
 
         assertThat(listed).isNotEmpty().containsExactlyInAnyOrderElementsOf(marked);

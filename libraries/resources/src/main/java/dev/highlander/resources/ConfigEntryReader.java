@@ -7,6 +7,7 @@ import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
             WorkloadKey key = new WorkloadKey(kind, workload.key().namespace(), Copies.name(name, number));
             copies.add(Workload.of(key, workload.origin(), spec.with(spec.template().asCopy(name, number))));
         }
-        return copies;
+        return Collections.unmodifiableList(copies);
     }
 
     private void refuse(Value entry, String field, String expected) {

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -122,7 +123,7 @@ public final class GuardRules {
                 .forEach(found -> obstacles
                         .add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
         obstacles.addAll(ofPassive(template, guard.passive()));
-        return obstacles;
+        return Collections.unmodifiableList(obstacles);
     }
 
     private static boolean allowsOverlap(WorkloadSpec spec) {

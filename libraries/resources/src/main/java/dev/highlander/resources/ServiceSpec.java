@@ -22,13 +22,6 @@ public record ServiceSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** Creates an instance that waits for a lost node. */
-    public ServiceSpec(PodTemplate template, int replicas, Optional<String> healthCheckPath,
-            Optional<Integer> healthCheckPort, Duration readinessTimeout, Optional<UpdateStrategy> updateStrategy) {
-        this(template, replicas, healthCheckPath, healthCheckPort, readinessTimeout, updateStrategy,
-                NodeLossPolicy.WAIT);
-    }
-
     /** Returns the configured update strategy. The default never runs two pods of a single-replica service at once. */
     public UpdateStrategy strategy() {
         return updateStrategy.orElse(replicas <= 1 ? UpdateStrategy.Recreate : UpdateStrategy.RollingUpdate);

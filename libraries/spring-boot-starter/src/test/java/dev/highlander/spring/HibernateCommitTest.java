@@ -281,7 +281,7 @@ class HibernateCommitTest {
 
     static class Billing {
         private final EntityManager entities;
-        private Consumer<EntityManager> work = unused -> {};
+        private Consumer<EntityManager> work = _ -> {};
 
         Billing(EntityManagerFactory factory) {
             entities = SharedEntityManagerCreator.createSharedEntityManager(factory);

@@ -121,11 +121,13 @@ final class FakeKubelet {
     /** As a node of {@code up} reports a claimed start of which a power cut has left no trace. */
     void loseStart(Pod pod) {
         running.remove(pod.getMetadata().getUid());
-        patchStatus(pod, """
-                {'phase':'Failed','reason':'MayHaveStarted','containerStatuses':[{'name':'main','image':'i','imageID':'',
-                  'restartCount':0,'ready':false,
-                  'state':{'terminated':{'exitCode':137,'reason':'ContainerStatusUnknown','finishedAt':'%s'}}}]}
-                """.formatted(clock.instant()));
+        patchStatus(pod,
+                """
+                        {'phase':'Failed','reason':'MayHaveStarted','containerStatuses':[{'name':'main','image':'i','imageID':'',
+                          'restartCount':0,'ready':false,
+                          'state':{'terminated':{'exitCode':137,'reason':'ContainerStatusUnknown','finishedAt':'%s'}}}]}
+                        """
+                        .formatted(clock.instant()));
     }
 
     void bind(Pod pod) {

@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -259,6 +260,6 @@ public final class RedisServer implements AutoCloseable {
             // The jar has none for this system.
         }
         candidates.add("redis-server");
-        return candidates;
+        return Collections.unmodifiableList(candidates);
     }
 }

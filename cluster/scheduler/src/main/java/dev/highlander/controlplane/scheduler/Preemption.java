@@ -15,6 +15,7 @@ import dev.highlander.controlplane.scheduler.rules.Filter.Refusal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -216,7 +217,7 @@ final class Preemption {
                 broken.add(pod);
             }
         }
-        return broken;
+        return Collections.unmodifiableList(broken);
     }
 
     /** A pod that has not started sorts last. */

@@ -95,7 +95,7 @@ final class ApiComparison {
     }
 
     private static List<String> classPath(List<Path> classes) {
-        return Stream.concat(classes.stream(), Build.libraries().stream()).map(Path::toString).toList();
+        return Stream.concat(classes.stream(), Build.current().libraries().stream()).map(Path::toString).toList();
     }
 
     private static List<JApiCmpArchive> archives(List<Path> classes) throws IOException {

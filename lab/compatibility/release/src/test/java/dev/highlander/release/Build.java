@@ -12,12 +12,13 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
 /**
- * One version of Highlander that a test can run. All versions use the third-party libraries of the working tree.
+ * One version of Highlander that a test can run.
  *
  * @param home the root of its sources
  * @param classes the directories and jars with its own classes
+ * @param libraries its third-party libraries, and the classes of these tests
  */
-record Build(Path home, List<Path> classes) {
+record Build(Path home, List<Path> classes, List<Path> libraries) {
     private static final List<Path> CLASS_PATH = Stream
             .of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).filter(entry -> !entry.isEmpty())
             .map(entry -> Path.of(entry).toAbsolutePath()).filter(Files::exists)
@@ -35,7 +36,7 @@ record Build(Path home, List<Path> classes) {
                 throw new IllegalStateException("the tests must run in a directory of Highlander's sources");
             }
         }
-        return new Build(home, PRODUCT);
+        return new Build(home, PRODUCT, CLASS_PATH.stream().filter(entry -> !PRODUCT.contains(entry)).toList());
     }
 
     /** The product classes that this JVM runs on. */
@@ -43,9 +44,12 @@ record Build(Path home, List<Path> classes) {
         return PRODUCT;
     }
 
-    /** The third-party libraries and the classes of these tests. */
-    static List<Path> libraries() {
-        return CLASS_PATH.stream().filter(entry -> !PRODUCT.contains(entry)).toList();
+    /** A release uses the working tree's libraries, behind the older jars that this module's pom copies for it. */
+    static List<Path> librariesOfReleases() throws IOException {
+        Build current = current();
+        try (Stream<Path> older = Files.list(current.home().resolve("lab/compatibility/release/target/released"))) {
+            return Stream.concat(older.sorted(), current.libraries().stream()).toList();
+        }
     }
 
     static String join(List<Path> classPath) {
@@ -60,7 +64,7 @@ record Build(Path home, List<Path> classes) {
     Child start(Path log, Class<?> main, Object... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(jdkTool("java"), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                 "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
-                "-Dhighlander.home=" + home, "-cp", join(classes) + File.pathSeparator + join(libraries()),
+                "-Dhighlander.home=" + home, "-cp", join(classes) + File.pathSeparator + join(libraries),
                 main.getName()));
         Stream.of(arguments).map(String::valueOf).forEach(command::add);
         ProcessBuilder builder = new ProcessBuilder(command);

@@ -68,7 +68,7 @@ final class ReleaseCache {
                 Files.createFile(complete);
             }
         }
-        return new Build(sources, List.of(classes));
+        return new Build(sources, List.of(classes), Build.librariesOfReleases());
     }
 
     private static Path root() {
@@ -78,8 +78,8 @@ final class ReleaseCache {
     }
 
     /** A digest of what the classes depend on besides the commit: the JDK, the versions of the libraries, and whether there is a C compiler. */
-    private static String toolchain() {
-        List<String> jars = Build.libraries().stream().filter(Files::isRegularFile)
+    private static String toolchain() throws IOException {
+        List<String> jars = Build.librariesOfReleases().stream().filter(Files::isRegularFile)
                 .map(jar -> String.valueOf(jar.getFileName())).sorted().toList();
         String inputs = List.of(LAYOUT, JAVAC_OPTIONS, Runtime.version().feature(), System.getProperty("os.arch"),
                 NativeGate.isBuilt(), jars).toString();
@@ -125,7 +125,7 @@ final class ReleaseCache {
         Path list = Files.write(entry.resolve("sources.txt"), java.stream().map(file -> "\"" + file + "\"").toList());
         List<String> command = new ArrayList<>(List.of(Build.jdkTool("javac")));
         command.addAll(JAVAC_OPTIONS);
-        command.addAll(List.of("-d", classes.toString(), "-cp", Build.join(Build.libraries()), "@" + list));
+        command.addAll(List.of("-d", classes.toString(), "-cp", Build.join(Build.librariesOfReleases()), "@" + list));
         try (Child javac = Child.start(new ProcessBuilder(command), entry.resolve("javac.log"))) {
             javac.awaitSuccess(COMPILE_TIMEOUT);
         }

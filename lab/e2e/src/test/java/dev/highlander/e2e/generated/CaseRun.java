@@ -79,15 +79,17 @@ final class CaseRun {
         Placement placement = placement(guarded);
         int guardedRequests = requests(guarded);
         int twinRequests = requests(twin);
-        if (step.operation() == Operation.NODE_CUT) {
-            nodeCut.join();
-        } else if (step.operation() == Operation.ROTATE_CERTIFICATE) {
-            testbed.rotateCertificate();
-        } else if (step.operation() == Operation.UNINSTALL) {
-            Optional<Instance> before = guarded.server();
-            testbed.uninstallControllers();
-            if (Workload.happens(OutageLimit.LEASE.multipliedBy(2), () -> !guarded.server().equals(before))) {
-                throw new AssertionError("the uninstall has restarted " + before);
+        switch (step.operation()) {
+            case NODE_CUT -> nodeCut.join();
+            case ROTATE_CERTIFICATE -> testbed.rotateCertificate();
+            case UNINSTALL -> {
+                Optional<Instance> before = guarded.server();
+                testbed.uninstallControllers();
+                if (Workload.happens(OutageLimit.LEASE.multipliedBy(2), () -> !guarded.server().equals(before))) {
+                    throw new AssertionError("the uninstall has restarted " + before);
+                }
+            }
+            default -> {
             }
         }
         CompletableFuture<Side> twinSide = CompletableFuture.supplyAsync(

@@ -290,7 +290,7 @@ class SameAsPlainOperatorTest {
             register.accept(operator);
             plain.add(operator);
             operator.start();
-            return plain;
+            return List.copyOf(plain);
         }
         replicas.keyBy(keyBy);
         return List.of(replicas.start("a", service, register), replicas.start("b", service, register));

@@ -6,6 +6,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -167,7 +168,7 @@ final class Holds {
                 neglected.add(hold);
             }
         }
-        return neglected;
+        return Collections.unmodifiableList(neglected);
     }
 
     private Hold endedIfLate(Hold hold) {

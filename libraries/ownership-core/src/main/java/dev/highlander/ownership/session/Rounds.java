@@ -98,7 +98,7 @@ final class Rounds<T> {
         }
         TimeSource.Cancellable watch = time.after(timeout, () -> round.completeExceptionally(
                 new LeaseStoreException("session: no answer within " + timeout.toMillis() + " ms")));
-        var ignored = round.whenComplete((unused, ignoredFailure) -> {
+        var _ = round.whenComplete((_, _) -> {
             watch.cancel();
             ended();
         });

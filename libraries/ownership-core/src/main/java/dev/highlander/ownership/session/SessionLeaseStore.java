@@ -266,7 +266,7 @@ public final class SessionLeaseStore implements LeaseStore {
         // Of a claim whose grant was never heard of, only the store knows the epoch.
         var ignored = store.read(hold.lease())
                 .thenCompose(lease -> store.release(hold.lease(), hold.claim(), lease.epoch()))
-                .thenAccept(unused -> holds.returned(hold));
+                .thenAccept(_ -> holds.returned(hold));
     }
 
     // ---- Others' leases

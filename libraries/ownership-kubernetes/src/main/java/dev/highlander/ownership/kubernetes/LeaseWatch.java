@@ -241,7 +241,7 @@ final class LeaseWatch implements AutoCloseable {
         /** Nothing comes before this. */
         void begin(HttpResponse<AsyncBody> answer) {
             granted = answer.isSuccessful();
-            var ignored = answer.body().done().whenComplete((unused, failure) -> {
+            var _ = answer.body().done().whenComplete((_, failure) -> {
                 if (!granted && answer.code() == 410) {
                     ended.completeExceptionally(new LeaseApi.ExpiredException("the version is too old"));
                 } else if (!granted) {

@@ -65,7 +65,7 @@ class GoControllerTest {
     void notifiesAndAcquiresWhenGoControllerDeletesLock() {
         goInserts("go-1", "1 minute");
         AtomicInteger woken = new AtomicInteger();
-        try (LeaseStore.Subscription ignored = store.changes(List.of(LEASE), unused -> woken.incrementAndGet())) {
+        try (LeaseStore.Subscription _ = store.changes(List.of(LEASE), _ -> woken.incrementAndGet())) {
             assertThat(acquire(ANN)).isInstanceOf(LeaseAnswer.Held.class);
             int before = woken.get();
 

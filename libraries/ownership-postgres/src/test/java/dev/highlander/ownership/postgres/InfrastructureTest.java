@@ -81,7 +81,7 @@ class InfrastructureTest {
                         Server.TIME)) {
             assertGrantsSoon(store);
             AtomicInteger wakeUps = new AtomicInteger();
-            try (var ignored = store.changes(List.of(LEASE), unused -> wakeUps.incrementAndGet())) {
+            try (var _ = store.changes(List.of(LEASE), _ -> wakeUps.incrementAndGet())) {
                 proxy.drop();
                 wakeUps.set(0);
 

@@ -2,6 +2,7 @@ package dev.highlander.ownership.raft;
 
 import dev.highlander.ownership.internal.LibraryThreads;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,7 @@ final class DiskMonitor implements AutoCloseable {
                 matched.put(id.toString(), indexes[i]);
             }
         }
-        return matched;
+        return Collections.unmodifiableMap(matched);
     }
 
     /**

@@ -254,7 +254,7 @@ public final class RaftReplica {
     <T> CompletionStage<T> read(Function<GroupState, T> reader) {
         long resets = machine.resets();
         return ask(Message.EMPTY, RaftClientRequest.readRequestType())
-                .thenApply(ignored -> machine.readState((state, unused) -> {
+                .thenApply(_ -> machine.readState((state, _) -> {
                     if (machine.resets() != resets) {
                         throw failure("the log was reopened during the read");
                     }

@@ -79,7 +79,7 @@ class RaftLeaseStoreTest extends LeaseStoreContract {
                 TimeUnit.SECONDS);
         assertThat(granted).isInstanceOf(LeaseAnswer.Granted.class);
         CountDownLatch woken = new CountDownLatch(1);
-        try (LeaseStore.Subscription ignored = follower.leases().changes(List.of(lease), unused -> woken.countDown())) {
+        try (LeaseStore.Subscription _ = follower.leases().changes(List.of(lease), _ -> woken.countDown())) {
             store.release(lease, ann, ((LeaseAnswer.Granted) granted).epoch()).toCompletableFuture().get(20,
                     TimeUnit.SECONDS);
             assertThat(woken.await(60, TimeUnit.SECONDS)).isTrue();

@@ -224,7 +224,7 @@ final class Connecting {
     /** Ends a client and its threads, without waiting for either. */
     static void shutDown(AbstractRedisClient client, ClientResources resources) {
         var ignored = client.shutdownAsync(0, 2, TimeUnit.SECONDS).whenComplete((result, failure) -> {
-            var unused = resources.shutdown(QUIET_MILLIS, 2000, TimeUnit.MILLISECONDS);
+            var _ = resources.shutdown(QUIET_MILLIS, 2000, TimeUnit.MILLISECONDS);
         });
     }
 }

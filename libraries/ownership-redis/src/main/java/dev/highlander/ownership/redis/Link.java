@@ -153,7 +153,7 @@ final class Link<C extends AsyncCloseable> {
             connecting = false;
             done = settled;
             if (closed) {
-                var ignored = connection.closeAsync().whenComplete((unused, ignoredFailure) -> done.complete(null));
+                var _ = connection.closeAsync().whenComplete((_, _) -> done.complete(null));
                 return;
             }
             failures = 0;

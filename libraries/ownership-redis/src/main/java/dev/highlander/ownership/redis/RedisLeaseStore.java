@@ -182,8 +182,8 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
         closed = true;
         gatherer.close();
         // Lettuce's threads go last: it complains about a connection that comes about when they are gone.
-        wakeUps.close().thenCombine(link.close(), (ignored, unused) -> true)
-                .thenCombine(sentinels.close(), (ignored, unused) -> true)
+        wakeUps.close().thenCombine(link.close(), (_, _) -> true)
+                .thenCombine(sentinels.close(), (_, _) -> true)
                 .whenComplete((ignored, ignoredFailure) -> servers.close());
     }
 

@@ -177,7 +177,7 @@ class RedisClusterTest extends LeaseStoreContract {
         for (int i = 0; i < 20; i++) {
             LeaseName lease = LeaseName.of(prefix + "woken/" + i);
             AtomicInteger woken = new AtomicInteger();
-            try (LeaseStore.Subscription ignored = store.changes(List.of(lease), unused -> woken.incrementAndGet())) {
+            try (LeaseStore.Subscription _ = store.changes(List.of(lease), _ -> woken.incrementAndGet())) {
                 Waiting.get(store.advance(lease, new Epoch(1)));
                 await().atMost(LONG).until(() -> woken.get() > 0);
             }

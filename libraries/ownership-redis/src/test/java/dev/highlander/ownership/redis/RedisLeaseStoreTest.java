@@ -219,7 +219,7 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
         AtomicInteger other = new AtomicInteger();
         await().until(store::hearsWakeUps);
         store.changes(List.of(lease), heard::add).close();
-        try (LeaseStore.Subscription ignored = store.changes(List.of(lease), unused -> other.incrementAndGet())) {
+        try (LeaseStore.Subscription _ = store.changes(List.of(lease), _ -> other.incrementAndGet())) {
             Waiting.get(store.advance(lease, new Epoch(1)));
             await().until(() -> other.get() > 0);
         }

@@ -70,7 +70,7 @@ final class Connection {
             return null;
         });
         CompletableFuture<Void> ready = request.isForStreaming() ? opened : CompletableFuture.completedFuture(null);
-        var unused = ready.thenCompose(open -> http.consumeBytesDirect(request, consumer))
+        var _ = ready.thenCompose(open -> http.consumeBytesDirect(request, consumer))
                 .whenComplete((head, failure) -> {
                     if (failure != null) {
                         ended.completeExceptionally(failure);
@@ -102,7 +102,7 @@ final class Connection {
 
     private void track(CompletableFuture<Void> ended, Consumer<IOException> abort) {
         inFlight.add(abort);
-        var ignored = ended.whenComplete((unused, ignoredFailure) -> inFlight.remove(abort));
+        var _ = ended.whenComplete((_, _) -> inFlight.remove(abort));
         IOException reason = closedBecause;
         if (reason != null) {
             abort.accept(reason);

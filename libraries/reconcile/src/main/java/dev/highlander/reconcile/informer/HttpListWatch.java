@@ -182,7 +182,7 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
         /** Starts consuming the body. No data arrives before this call. */
         void begin(HttpResponse<AsyncBody> response) {
             granted = response.isSuccessful();
-            var ignored = response.body().done().whenComplete((unused, failure) -> {
+            var _ = response.body().done().whenComplete((_, failure) -> {
                 if (!granted) {
                     reject(ResponseDecoder.refusal(refusal.toString().getBytes(StandardCharsets.UTF_8), response.code(),
                             response.header("Retry-After")));

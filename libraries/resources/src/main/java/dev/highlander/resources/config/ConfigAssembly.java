@@ -151,7 +151,7 @@ final class ConfigAssembly {
                 read(Setting.CONSOLE_OPEN_METRICS, false, ConfigAssembly::flag, "expected true or false"),
                 readOptional(Setting.CONSOLE_TOKEN_DIR, ConfigAssembly::path, "expected the path of a directory"),
                 file(Setting.CONSOLE_LOCAL_TOKEN), file(Setting.CONSOLE_USERS));
-        boolean alone = IpLiteral.parse(console.bind()).orElseThrow().isLoopbackAddress();
+        boolean alone = InetAddress.ofLiteral(console.bind()).isLoopbackAddress();
         written(Setting.CONSOLE_BIND).filter(ignored -> !alone).ifPresent(bind -> {
             if (!console.guarded()) {
                 problems.add(Problem.error(bind.at(), Setting.CONSOLE_BIND.key(), bind.text(),
@@ -176,7 +176,11 @@ final class ConfigAssembly {
      * for DNS.
      */
     private static Optional<String> address(String text) {
-        return IpLiteral.parse(text.equals("localhost") ? "127.0.0.1" : text).map(InetAddress::getHostAddress);
+        try {
+            return Optional.of(InetAddress.ofLiteral(text.equals("localhost") ? "127.0.0.1" : text).getHostAddress());
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // The caller reports the value, and what was expected.
+        }
     }
 
     private HighlanderConfig.Raft raft(StorageType storage) {

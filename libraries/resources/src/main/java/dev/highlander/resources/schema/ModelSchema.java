@@ -21,6 +21,13 @@ final class ModelSchema {
     static final String INT_OR_STRING = "x-kubernetes-int-or-string";
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
+    /** The newest fields of the client's model. The nodes of {@code up} would ignore them, so they are refused as unknown. */
+    private static final Set<String> UNSUPPORTED = Set.of("ClusterTrustBundleProjection.user",
+            "ConfigMapVolumeSource.defaultUser", "DownwardAPIVolumeFile.user", "DownwardAPIVolumeSource.defaultUser",
+            "EmptyDirVolumeSource.mode", "GRPCAction.mode", "HTTPGetAction.protocol", "KeyToPath.user",
+            "PodCertificateProjection.user", "PodSpec.evictionResponders", "ProjectedVolumeSource.defaultUser",
+            "SecretVolumeSource.defaultUser", "ServiceAccountTokenProjection.user", "VolumeMount.bindMountOptions");
+
     private static final Map<Class<?>, ObjectNode> SCHEMAS = new ConcurrentHashMap<>();
 
     private ModelSchema() {}
@@ -47,7 +54,8 @@ final class ModelSchema {
             // Untyped, because int-or-string would reject `cpu: 0.5`, which a Pod accepts.
             case "Quantity" -> JSON.objectNode().put("x-kubernetes-preserve-unknown-fields", true);
             case "ObjectMeta" -> object(model, Set.of("name", "labels", "annotations", "creationTimestamp")::contains);
-            default -> object(model, name -> !name.equals("ephemeralContainers"));
+            default -> object(model, name -> !name.equals("ephemeralContainers")
+                    && !UNSUPPORTED.contains(model.getSimpleName() + "." + name));
         };
     }
 

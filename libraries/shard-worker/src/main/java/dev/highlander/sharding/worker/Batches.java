@@ -57,7 +57,7 @@ final class Batches {
         } catch (InterruptedException e) {
             batch.thread.interrupt();
             // Keep the slot's permit until the batch has really ended.
-            var ignored = item.processed.handle((unused, ignoredFailure) -> true).join();
+            var _ = item.processed.handle((_, _) -> true).join();
             throw e;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception reason ? reason : e;

@@ -46,7 +46,7 @@ record CertificateCheck(HighlanderConfig config, InstantSource clock) implements
             found.add(judge("the kubeconfig's client certificate", kube.getClientCertData(), kube.getClientCertFile(),
                     false));
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private Finding file(String setting, Path file, boolean bundle) {

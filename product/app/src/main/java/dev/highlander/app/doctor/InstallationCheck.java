@@ -7,6 +7,7 @@ import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,7 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
                                     its.isEmpty() ? found : its.getFirst().getMetadata().getNamespace(), found, name,
                                     List.of()).findings()));
         });
-        return findings;
+        return Collections.unmodifiableList(findings);
     }
 
     private static List<Finding> inPods(String tenant, List<Pod> pods) {

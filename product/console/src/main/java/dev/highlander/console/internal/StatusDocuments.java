@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,7 +118,7 @@ public final class StatusDocuments {
         List<PausedWorkload> paused = new ArrayList<>();
         pauses.forEach((name, pause) -> paused.add(new PausedWorkload(name.kind().type(), name.namespace(), name.name(),
                 existing.contains(name), pause.since(), pause.reason())));
-        return paused;
+        return Collections.unmodifiableList(paused);
     }
 
     private static Map<String, Object> configuration(ConfigurationView configuration) {

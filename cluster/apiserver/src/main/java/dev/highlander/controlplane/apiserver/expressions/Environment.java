@@ -10,10 +10,12 @@ import dev.cel.compiler.CelCompiler;
 import dev.cel.compiler.CelCompilerBuilder;
 import dev.cel.compiler.CelCompilerFactory;
 import dev.cel.extensions.CelExtensions;
+import dev.cel.extensions.CelStringExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -44,17 +46,20 @@ final class Environment {
         AuthorizerFunctions.addTo(functions);
         FormatFunctions.addTo(functions);
         SemverFunctions.addTo(functions);
+        // TextFormat has Kubernetes' version of format, and checks a new expression's format string.
+        CelStringExtensions strings = CelExtensions
+                .strings(EnumSet.complementOf(EnumSet.of(CelStringExtensions.Function.FORMAT)));
         COMPILER = CelCompilerFactory.standardCelCompilerBuilder()
                 .setOptions(OPTIONS)
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS),
+                .addLibraries(strings, CelExtensions.optional(), CelExtensions.sets(),
                         CelExtensions.comprehensions(),
                         CelExtensions.bindings())
                 .addFunctionDeclarations(functions.declarations())
                 .build();
         RUNTIME = Operators.addTo(CelRuntimeFactory.legacyCelRuntimeBuilder())
                 .setOptions(OPTIONS)
-                .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS),
+                .addLibraries(strings, CelExtensions.optional(), CelExtensions.sets(),
                         CelExtensions.comprehensions())
                 .addFunctionBindings(functions.bindings())
                 .build();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -225,6 +226,6 @@ final class FieldComparison {
         for (JsonNode item : list) {
             items.computeIfAbsent(PathElements.item(schema, item, position++), _ -> new ArrayList<>(1)).add(item);
         }
-        return items;
+        return Collections.unmodifiableMap(items);
     }
 }

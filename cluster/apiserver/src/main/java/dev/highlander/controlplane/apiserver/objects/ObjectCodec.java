@@ -136,6 +136,6 @@ public final class ObjectCodec {
                 fields.put(path, value);
             }
         }
-        return fields;
+        return Collections.unmodifiableMap(fields);
     }
 }

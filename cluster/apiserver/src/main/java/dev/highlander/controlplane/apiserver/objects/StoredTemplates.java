@@ -7,6 +7,7 @@ import dev.highlander.controlplane.apiserver.kinds.Kind;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,7 +95,7 @@ final class StoredTemplates {
         for (JsonNode volume : object.at(pointer).path("spec").path("volumes")) {
             add.accept(volume.path("ephemeral").path("volumeClaimTemplate"));
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /**

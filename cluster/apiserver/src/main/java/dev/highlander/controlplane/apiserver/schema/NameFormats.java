@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.schema;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -106,7 +107,7 @@ public final class NameFormats {
         if (!isQualified(name)) {
             found.add("name part " + QUALIFIED);
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Checks a label value: empty or at most 63 characters. */

@@ -87,28 +87,29 @@ final class OddValues {
     }
 
     private static void write(JsonNode node, StringBuilder out) {
-        if (node instanceof POJONode raw) {
-            out.append(raw.getPojo());
-        } else if (node instanceof ObjectNode object) {
-            char before = '{';
-            for (Map.Entry<String, JsonNode> field : object.properties()) {
-                boolean twice = field.getKey().startsWith(Mutations.TWICE);
-                String name = TextNode.valueOf(twice ? field.getKey().substring(1) : field.getKey()).toString();
-                out.append(before).append(name).append(':');
-                write(field.getValue(), out);
-                before = ',';
+        switch (node) {
+            case POJONode raw -> out.append(raw.getPojo());
+            case ObjectNode object -> {
+                char before = '{';
+                for (Map.Entry<String, JsonNode> field : object.properties()) {
+                    boolean twice = field.getKey().startsWith(Mutations.TWICE);
+                    String name = TextNode.valueOf(twice ? field.getKey().substring(1) : field.getKey()).toString();
+                    out.append(before).append(name).append(':');
+                    write(field.getValue(), out);
+                    before = ',';
+                }
+                out.append(before == '{' ? "{}" : "}");
             }
-            out.append(before == '{' ? "{}" : "}");
-        } else if (node instanceof ArrayNode array) {
-            char before = '[';
-            for (JsonNode element : array) {
-                out.append(before);
-                write(element, out);
-                before = ',';
+            case ArrayNode array -> {
+                char before = '[';
+                for (JsonNode element : array) {
+                    out.append(before);
+                    write(element, out);
+                    before = ',';
+                }
+                out.append(before == '[' ? "[]" : "]");
             }
-            out.append(before == '[' ? "[]" : "]");
-        } else {
-            out.append(node);
+            default -> out.append(node);
         }
     }
 }

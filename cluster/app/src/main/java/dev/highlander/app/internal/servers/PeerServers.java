@@ -15,6 +15,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,7 @@ public final class PeerServers {
             }
         }
         publish(self, String.join(",", unreachable));
-        return problems;
+        return Collections.unmodifiableList(problems);
     }
 
     private static String removal(Server peer) {

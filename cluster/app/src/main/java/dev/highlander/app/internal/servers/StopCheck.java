@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ record StopCheck(KubernetesClient client, Predicate<InetSocketAddress> connects,
             }
         }
         if (!blockers.isEmpty()) {
-            return blockers;
+            return Collections.unmodifiableList(blockers);
         }
         try {
             // Of two servers, a holder lists only the other one.

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.controllers.deployment;
 
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +57,6 @@ final class RollingUpdate {
             }
             spare -= gone;
         }
-        return sizes;
+        return Collections.unmodifiableMap(sizes);
     }
 }

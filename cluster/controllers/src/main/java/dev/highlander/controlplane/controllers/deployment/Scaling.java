@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.deployment;
 
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ final class Scaling {
             active.stream().filter(set -> !set.equals(current))
                     .forEach(set -> sizes.put(set.getMetadata().getName(), 0));
             sizes.put(current.getMetadata().getName(), limits.replicas());
-            return sizes;
+            return Collections.unmodifiableMap(sizes);
         }
         int allowed = limits.replicas() == 0 ? 0 : limits.most();
         int change = allowed - Sizes.sum(active, Sizes::wanted);
@@ -61,7 +62,7 @@ final class Scaling {
         if (change < 0) {
             spareAvailable(limits, active, sizes);
         }
-        return sizes;
+        return Collections.unmodifiableMap(sizes);
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.garbage;
 
 import dev.highlander.controlplane.controllers.discovery.ApiResource;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -57,7 +58,7 @@ final class OwnerGraph {
             // This may have closed a cycle of foreground deletions, so recheck them all.
             concerned.addAll(waiting);
         }
-        return concerned;
+        return Collections.unmodifiableSet(concerned);
     }
 
     /** Removes a deleted object. */

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +76,7 @@ final class JobPods {
         if (ignored > 0) {
             annotations.put(JobPodMetadata.IGNORED_FAILURES, String.valueOf(ignored));
         }
-        return annotations;
+        return Collections.unmodifiableMap(annotations);
     }
 
     /** Adds JOB_COMPLETION_INDEX to each container that does not define it. */

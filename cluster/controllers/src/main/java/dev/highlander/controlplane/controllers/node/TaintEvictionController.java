@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +90,7 @@ public final class TaintEvictionController implements ControlLoop {
         List<NamespacedName> names = new ArrayList<>();
         pods.byIndex(ClusterView.BY_NODE, node.getMetadata().getName())
                 .forEach(pod -> names.add(NamespacedName.of(pod)));
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /** Filters pod events, which are frequent, while tainted nodes are rare. */

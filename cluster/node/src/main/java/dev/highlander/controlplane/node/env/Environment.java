@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ public record Environment(Map<String, String> variables, List<String> command, L
             }
             Map<String, String> decoded = new LinkedHashMap<>();
             secret.map(Secret::getData).orElse(Map.of()).forEach((key, value) -> decoded.put(key, decode(value)));
-            return decoded;
+            return Collections.unmodifiableMap(decoded);
         }
         return Map.of();
     }

@@ -12,6 +12,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ public final class FileTree {
         } catch (NoSuchFileException | NotDirectoryException _) {
             return List.of();
         }
-        return names;
+        return Collections.unmodifiableList(names);
     }
 
     /**

@@ -48,7 +48,7 @@ final class Backends {
             order.remove(before.to());
             order.addFirst(before.to());
         }
-        return order;
+        return Collections.unmodifiableList(order);
     }
 
     /** Records a client's backend for session affinity. */

@@ -62,14 +62,29 @@ final class PodStatuses {
 
     /** Returns a shallow copy of the stored status. Its fields are replaced, never modified. */
     private PodStatus copyOfLastReported() {
-        PodStatus copy = new PodStatus(before.getAllocatedResources(), before.getConditions(),
-                before.getContainerStatuses(), before.getEphemeralContainerStatuses(),
-                before.getExtendedResourceClaimStatus(), before.getHostIP(), before.getHostIPs(),
-                before.getInitContainerStatuses(), before.getMessage(),
-                before.getNodeAllocatableResourceClaimStatuses(), before.getNominatedNodeName(),
-                before.getObservedGeneration(), before.getPhase(), before.getPodIP(), before.getPodIPs(),
-                before.getQosClass(), before.getReason(), before.getResize(), before.getResourceClaimStatuses(),
-                before.getResources(), before.getStartTime());
+        // The constructor with all fields changes with each version of fabric8, which a user of the testkit may choose.
+        PodStatus copy = new PodStatus();
+        copy.setAllocatedResources(before.getAllocatedResources());
+        copy.setConditions(before.getConditions());
+        copy.setContainerStatuses(before.getContainerStatuses());
+        copy.setEphemeralContainerStatuses(before.getEphemeralContainerStatuses());
+        copy.setExtendedResourceClaimStatus(before.getExtendedResourceClaimStatus());
+        copy.setHostIP(before.getHostIP());
+        copy.setHostIPs(before.getHostIPs());
+        copy.setInitContainerStatuses(before.getInitContainerStatuses());
+        copy.setMessage(before.getMessage());
+        copy.setNodeAllocatableResourceClaimStatuses(before.getNodeAllocatableResourceClaimStatuses());
+        copy.setNominatedNodeName(before.getNominatedNodeName());
+        copy.setObservedGeneration(before.getObservedGeneration());
+        copy.setPhase(before.getPhase());
+        copy.setPodIP(before.getPodIP());
+        copy.setPodIPs(before.getPodIPs());
+        copy.setQosClass(before.getQosClass());
+        copy.setReason(before.getReason());
+        copy.setResize(before.getResize());
+        copy.setResourceClaimStatuses(before.getResourceClaimStatuses());
+        copy.setResources(before.getResources());
+        copy.setStartTime(before.getStartTime());
         copy.setAdditionalProperties(before.getAdditionalProperties());
         return copy;
     }

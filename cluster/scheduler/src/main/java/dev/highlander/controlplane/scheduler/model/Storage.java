@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.scheduler.model;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ public final class Storage {
                 suiting.add(soon);
             }
         }
-        return suiting;
+        return Collections.unmodifiableList(suiting);
     }
 
     /** Sets a claim; returns whether it is new or has changed. */

@@ -7,6 +7,7 @@ import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -113,7 +114,7 @@ final class WatchCursor implements Watch {
         }
         next.accumulateAndGet(to, Math::max);
         advance(found.size() < limit ? newest : found.getLast().revision());
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private void advance(Revision to) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -151,7 +152,7 @@ public final class DnsNames implements Names {
         List<String> candidates = new ArrayList<>(domains.stream().map(domain -> name + "." + domain).toList());
         long dots = name.chars().filter(character -> character == '.').count();
         candidates.add(dots >= ndots ? 0 : candidates.size(), name);
-        return candidates;
+        return Collections.unmodifiableList(candidates);
     }
 
     /**
@@ -176,6 +177,6 @@ public final class DnsNames implements Names {
             // NXDOMAIN.
             return List.of();
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 }

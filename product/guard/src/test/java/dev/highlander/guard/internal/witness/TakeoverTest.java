@@ -18,6 +18,7 @@ import dev.highlander.ownership.time.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,7 +180,7 @@ class TakeoverTest {
         }
         Map<Witness, Boolean> responses = new HashMap<>(clearances);
         responses.keySet().retainAll(asked);
-        return responses;
+        return Collections.unmodifiableMap(responses);
     }
 
     private Marker marker() {

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.apiserver.kinds.custom;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -66,7 +67,7 @@ public final class JsonPath {
                 }
             }
             if (next.isEmpty()) {
-                return next;
+                return Collections.unmodifiableList(next);
             }
             at = next;
         }

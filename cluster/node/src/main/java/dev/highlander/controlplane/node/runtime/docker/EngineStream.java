@@ -179,7 +179,10 @@ final class EngineStream implements AutoCloseable {
         @Override
         public int read(byte[] target, int from, int length) throws IOException {
             Objects.checkFromIndexSize(from, length, target.length);
-            while (length > 0) {
+            if (length == 0) {
+                return 0;
+            }
+            while (true) {
                 synchronized (EngineStream.this) {
                     int taken = take(target, from, length);
                     if (taken != 0) {
@@ -193,7 +196,6 @@ final class EngineStream implements AutoCloseable {
                 }
                 readOn();
             }
-            return 0;
         }
 
         /** Reads buffered bytes. Returns 0 if there are none yet, and -1 at EOF. */

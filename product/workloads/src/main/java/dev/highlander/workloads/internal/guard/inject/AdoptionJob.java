@@ -84,7 +84,8 @@ final class AdoptionJob {
                 .withReadOnly(true).endVolumeMount().endContainer()
                 .addNewVolume().withName(CREDENTIALS).withNewProjected()
                 .addNewSource().withNewServiceAccountToken().withPath("token").endServiceAccountToken().endSource()
-                .addNewSource().withNewConfigMap().withName("kube-root-ca.crt").addNewItem("ca.crt", null, "ca.crt")
+                .addNewSource().withNewConfigMap().withName("kube-root-ca.crt")
+                .addNewItem().withKey("ca.crt").withPath("ca.crt").endItem()
                 .endConfigMap().endSource().endProjected().endVolume().build();
         return new PodTemplateSpec(HelperPods.metadata("app.kubernetes.io/name", "highlander-adopt"), pod);
     }

@@ -8,6 +8,7 @@ import dev.highlander.workloads.internal.guard.pod.NetworkPolicies;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ public final class EgressCheck {
             warnings.add(names + " would keep the guard's agent from its witnesses, so that an outage of the API server"
                     + " stops the program; allow egress to UDP or TCP port " + WitnessServer.PORT);
         }
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     private Stream<JsonNode> rules() {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +101,7 @@ public final class RelatedObjects {
             }
             next = page.at("/metadata/continue").asText("");
         } while (!next.isEmpty());
-        return objects;
+        return Collections.unmodifiableList(objects);
     }
 
     /** The claims of a workload's first pod. */

@@ -15,6 +15,7 @@ import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,7 +86,7 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
                 Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
         related.errors()
                 .forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
-        return warnings;
+        return Collections.unmodifiableList(warnings);
     }
 
     /** Adds the missing images to the known ones, and reads all again for a changed template. False if the caller may not. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,7 +73,7 @@ record Owners(KubernetesApi api) {
                 siblings.add(withTemplate(set, item.at("/spec/template")));
             }
         }
-        return siblings;
+        return Collections.unmodifiableList(siblings);
     }
 
     /** Whether no label of the user's tells the pods of two objects apart. */

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,7 +60,7 @@ final class ImageDelays {
             String message = "image " + image + " has imagePullPolicy Always, so its start waits for the registry";
             parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false, message, "set IfNotPresent"));
         }
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /** Only the process runtime sets this label. */

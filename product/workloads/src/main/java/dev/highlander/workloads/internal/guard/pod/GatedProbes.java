@@ -312,7 +312,7 @@ public final class GatedProbes {
         for (HTTPHeader header : get.getHttpHeaders()) {
             words.add(header.getName() + ": " + text(header.getValue()));
         }
-        return words;
+        return Collections.unmodifiableList(words);
     }
 
     private static String resolvePort(@Nullable IntOrString port, Container main) {

@@ -5,6 +5,7 @@ import dev.highlander.reconcile.internal.ProgramCount;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,6 @@ public final class SpareCapacity {
             }
             refusals.add(refusal);
         }
-        return refusals;
+        return Collections.unmodifiableList(refusals);
     }
 }
