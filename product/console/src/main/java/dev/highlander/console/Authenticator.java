@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The cookie is SameSite and HttpOnly. A mutating request also needs the header {@link ConsoleHandler#INTENT}.
  */
 final class Authenticator {
+    static final String CHALLENGE = "Bearer realm=\"highlander\"";
     private static final String COOKIE = "highlander-session";
     /** The user for whom a proxy or the CLI claims to act. It labels orders, and grants nothing. */
     private static final String FORWARDED_USER = "X-Forwarded-User";
@@ -107,7 +108,7 @@ final class Authenticator {
     }
 
     static BufferedResponse unauthenticated(Request request, Response response) {
-        response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, "Bearer realm=\"highlander\"");
+        response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, CHALLENGE);
         return BufferedResponse.error(401, authorization(request).isEmpty()
                 ? "this console requires a token: Authorization: Bearer …"
                 : "this token is not valid");

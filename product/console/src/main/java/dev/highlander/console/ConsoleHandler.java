@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a request's host, and whether its caller may use its {@link Route}. It then dispatches the request to the
+ * Checks a request's host and account, and whether its caller may use its {@link Route}. It then dispatches the request to the
  * metrics, an event stream, {@link WorkloadRoutes}, {@link ServerRoutes} or the {@link Router}.
  */
 final class ConsoleHandler extends Handler.Abstract {
@@ -95,11 +95,40 @@ final class ConsoleHandler extends Handler.Abstract {
             return true;
         }
         Route route = route(request, path, metricsOnly);
+        boolean needsAccount = !authenticator.access().isGuarded() && (route == Route.SESSION || !isOpen(route));
+        if (needsAccount && !AccountRule.isAdmitted(request)) {
+            request.getContext().execute(() -> serveOwnAccount(request, response, callback, route, metricsOnly));
+        } else {
+            serve(request, response, callback, route, metricsOnly);
+        }
+        return true;
+    }
+
+    /** Runs in Jetty's thread pool, because the check blocks. */
+    private void serveOwnAccount(Request request, Response response, Callback callback, Route route,
+            boolean metricsOnly) {
+        try {
+            if (AccountRule.admit(request)) {
+                serve(request, response, callback, route, metricsOnly);
+            } else {
+                send(request, response, callback, AccountRule.refusal(response));
+            }
+        } catch (RuntimeException e) {
+            callback.failed(e); // Jetty logs it, and responds as if the handler had thrown it.
+        }
+    }
+
+    private boolean isOpen(Route route) {
+        return route.isOpen() || (route == Route.METRICS && authenticator.access().isMetricsOpen());
+    }
+
+    private void serve(Request request, Response response, Callback callback, Route route, boolean metricsOnly) {
         if (route == Route.SESSION) {
             send(request, response, callback, authenticator.session(request, response));
-            return true;
+            return;
         }
-        boolean open = route.isOpen() || (route == Route.METRICS && authenticator.access().isMetricsOpen());
+        String path = Request.getPathInContext(request);
+        boolean open = isOpen(route);
         Caller caller = open ? null : authenticator.caller(request).orElse(null);
         if (!open && caller == null) {
             send(request, response, callback, Authenticator.unauthenticated(request, response));
@@ -118,7 +147,6 @@ final class ConsoleHandler extends Handler.Abstract {
         } else {
             dispatch(request, response, callback, route, caller);
         }
-        return true;
     }
 
     private Route route(Request request, String path, boolean metricsOnly) {

@@ -24,9 +24,9 @@ public record ConsoleSettings(String bindAddress, int port, Optional<Integer> me
      */
     public record Tls(SSLContext context, boolean certificates) {}
 
-    /** Listens on loopback without authentication, with the metrics on the same port. */
+    /** Listens on loopback for root and the own account, with the metrics on the same port. */
     public static ConsoleSettings loopback(int port) {
-        return new ConsoleSettings("127.0.0.1", port, Optional.empty(), "/metrics", Access.EVERYBODY,
+        return new ConsoleSettings("127.0.0.1", port, Optional.empty(), "/metrics", Access.OWN_ACCOUNT,
                 Optional.empty());
     }
 }

@@ -404,7 +404,7 @@ class ConsoleTest {
     private Console begin(int port, Optional<Integer> metricsPort, HighlanderMetrics counted)
             throws IOException {
         return Console.start(
-                new ConsoleSettings("127.0.0.1", port, metricsPort, "/metrics", Access.EVERYBODY, Optional.empty()),
+                new ConsoleSettings("127.0.0.1", port, metricsPort, "/metrics", Access.OWN_ACCOUNT, Optional.empty()),
                 source, source, source, counted, InstantSource.fixed(SampleSource.NOW));
     }
 

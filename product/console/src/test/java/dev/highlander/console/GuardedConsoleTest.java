@@ -184,7 +184,7 @@ class GuardedConsoleTest {
     @Test
     void listeningBeyondLoopbackWithoutAuthenticationIsRejected() {
         assertThatThrownBy(() -> Console.start(
-                new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", Access.EVERYBODY, Optional.empty()),
+                new ConsoleSettings("0.0.0.0", 0, Optional.empty(), "/metrics", Access.OWN_ACCOUNT, Optional.empty()),
                 source, source, source, new HighlanderMetrics(false), InstantSource.system()))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("without authentication");
     }

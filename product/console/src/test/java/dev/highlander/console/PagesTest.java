@@ -59,7 +59,7 @@ class PagesTest {
     @BeforeEach
     void startConsole() throws IOException {
         source = new ScenarioSource(SampleSource.NOW);
-        console = start(Access.EVERYBODY);
+        console = start(Access.OWN_ACCOUNT);
         browser.use(Layout.LIGHT);
     }
 

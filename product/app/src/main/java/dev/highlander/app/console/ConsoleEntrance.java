@@ -26,7 +26,7 @@ public final class ConsoleEntrance {
     public static ConsoleSettings settings(HighlanderConfig config, InstantSource clock) {
         HighlanderConfig.Console console = config.console();
         return new ConsoleSettings(console.bind(), config.port(), config.metrics().port(), config.metrics().path(),
-                console.guarded() ? access(console, clock) : Access.EVERYBODY,
+                console.guarded() ? access(console, clock) : Access.OWN_ACCOUNT,
                 console.tlsDir().map(folder -> tls(folder, console.clientCa())));
     }
 

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /** Maps a token, a session or a client certificate to a user and a role. Thread-safe. */
 public final class Access {
-    /** Grants every role without authentication. Only for a console on loopback. */
-    public static final Access EVERYBODY = new Access(false, List.of(), false, new Sessions(InstantSource.system()));
+    /** Has no credentials. Only for a console on loopback, which then grants every role to root and to its own account. */
+    public static final Access OWN_ACCOUNT = new Access(false, List.of(), false, new Sessions(InstantSource.system()));
 
     private static final Logger log = LoggerFactory.getLogger(Access.class);
     private static final String GROUP = "highlander:";

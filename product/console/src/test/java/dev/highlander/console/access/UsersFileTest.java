@@ -85,7 +85,7 @@ class UsersFileTest {
 
     @Test
     void anEmptyFileAdmitsNobodyAndAMissingOneIsAnErrorOnlyAtTheStart() throws IOException {
-        assertThatThrownBy(() -> Access.EVERYBODY.withUsers(file)).hasMessageContaining("cannot be read");
+        assertThatThrownBy(() -> Access.OWN_ACCOUNT.withUsers(file)).hasMessageContaining("cannot be read");
         Access access = open("");
         assertThat(access.role("", "", Optional.empty())).isEmpty();
         Files.writeString(file, "ops operate " + OPS);
