@@ -53,7 +53,7 @@ import picocli.CommandLine.Spec;
         "", "Examples:", "  highlander lock reports --redis-addr redis:6379 -- ./report.sh",
         "  highlander lock backup --storage-type lease --no-wait --hold-at-least 1m -- ./backup.sh",
         "  highlander lock nightly_backup --init --redis-addr redis:6379", "",
-        "Exit code: the command's; 75 if the lease was not acquired, 213 if it was lost, 214 if the command succeeded but left processes that had to be killed, 2 for a usage error."})
+        "Exit code: the command's; 75 if the lease is held, 69 if the store fails or refuses the login, 213 if it was lost, 214 if the command succeeded but left processes that had to be killed, 2 for a usage error."})
 public final class LockCommand implements Callable<Integer> {
     /** The JVM keeps SIGQUIT and SIGUSR2 for itself. */
     private static final List<String> JVM_SIGNALS = List.of("TERM", "INT", "HUP", "USR1");
@@ -83,8 +83,8 @@ public final class LockCommand implements Callable<Integer> {
     @Option(names = "--no-new-privileges", description = "Make sudo and other setuid programs fail in the command, so that it can always be killed.")
     boolean noNewPrivileges;
 
-    @Option(names = "--store-error-exit-code", paramLabel = "CODE", description = "The exit code if the wait ends because the store fails, and not because the lease is held. Default: 75.")
-    int storeErrorCode = LockRun.NOT_ACQUIRED;
+    @Option(names = "--store-error-exit-code", paramLabel = "CODE", description = "The exit code if the wait ends because the store fails, and not because the lease is held. Default: 69.")
+    int storeErrorCode = LockRun.STORE_FAILED;
 
     @Option(names = {"-q", "--quiet"}, description = "Print errors only.")
     boolean quiet;

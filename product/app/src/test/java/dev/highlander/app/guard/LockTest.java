@@ -228,10 +228,10 @@ class LockTest {
 
         assertThat(inProcess(name, "--init", "--redis-addr", address)).contains("exists already");
         assertThat(lease().holder()).isEqualTo(held.holder());
-        assertThat(exitCode(shell("$LOCK --no-wait --store-error-exit-code 69 -- touch ran"))).as(read("log"))
+        assertThat(exitCode(shell("$LOCK --no-wait -- touch ran"))).as(read("log"))
                 .isEqualTo(75);
         assertThat(exitCode(shell("highlander lock job --redis-addr 127.0.0.1:" + Ports.next()
-                + " --no-wait --store-error-exit-code 69 -- touch ran"))).isEqualTo(69);
+                + " --no-wait --store-error-exit-code 42 -- touch ran"))).isEqualTo(42);
         assertThat(work.resolve("ran")).doesNotExist();
         assertThat(read("log")).contains("held by first", "cannot reach the lease");
 
@@ -245,7 +245,7 @@ class LockTest {
     void aSilentStoreIsReportedWithoutConnectionWarnings(String storeOptions) throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String options = storeOptions.replace("PORT", Integer.toString(silent.getLocalPort()));
-            assertThat(exitCode(shell("highlander lock job --no-wait " + options + " -- true"))).isEqualTo(75);
+            assertThat(exitCode(shell("highlander lock job --no-wait " + options + " -- true"))).isEqualTo(69);
         }
         assertThat(read("log")).contains(STORE_ERROR);
         assertThat(logWithoutStoreErrors()).isEmpty();

@@ -33,8 +33,10 @@ import java.util.function.Consumer;
  * </ol>
  */
 public final class LockRun implements Agent.Listener, AutoCloseable {
-    /** The exit code when the lease was not acquired: {@code EX_TEMPFAIL}. */
+    /** The exit code when the lease is held by another process: {@code EX_TEMPFAIL}. */
     public static final int NOT_ACQUIRED = 75;
+    /** The default exit code when the store fails or refuses the login: {@code EX_UNAVAILABLE}. */
+    public static final int STORE_FAILED = 69;
     /** The exit code when the command succeeded, but processes that it left had to be killed. */
     public static final int LEFTOVERS_KILLED = 214;
     /** How long leftover processes may run by default. */
