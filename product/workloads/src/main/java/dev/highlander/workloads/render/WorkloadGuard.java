@@ -14,6 +14,7 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.SharedStore;
 import dev.highlander.workloads.guard.internal.GuardShape;
+import dev.highlander.workloads.internal.guard.pod.AgentResources;
 import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.internal.guard.pod.KeptGuard;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -86,6 +87,7 @@ public final class WorkloadGuard {
         List<String> warnings = GuardTemplate.applyTo(pod, PodTemplates.main(pod), settings, shape, passive(spec),
                 shape.standbys() > 0 ? PodOwners.selector(workload.key()) : Map.of(),
                 spec.template().guard().flatMap(Guard::resources));
+        AgentResources.addToPodLimit(pod.getSpec(), settings.store().isPresent());
         HostPod.runGuardAsRoot(pod.getSpec());
         if (main instanceof CronJob) {
             GuardedPod.completeOnce(pod.getSpec());

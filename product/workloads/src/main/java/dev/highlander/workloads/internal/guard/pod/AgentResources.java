@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public final class AgentResources {
         }
         List<ResourceRequirements> own = Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
                 .map(Container::getResources).map(given -> new ResourceRequirementsBuilder(given).build()).toList();
-        Quantity memoryLimit = withStore ? new Quantity("256Mi") : MEMORY_LIMIT;
+        Quantity memoryLimit = defaultMemoryLimit(withStore);
         ResourceRequirementsBuilder agent = new ResourceRequirementsBuilder().addToLimits(MEMORY, memoryLimit);
         if (own.stream().allMatch(given -> isGuaranteed(given, CPU) && isGuaranteed(given, MEMORY))) {
             return agent.addToLimits(CPU, new Quantity("100m")).addToRequests(CPU, new Quantity("100m"))
@@ -49,12 +50,44 @@ public final class AgentResources {
                 .addToRequests(MEMORY, new Quantity(withStore ? "128Mi" : "64Mi")).build();
     }
 
-    /** For a guarded pod with a memory limit of its own, unless the limits of its containers show that the agent has room. */
+    private static Quantity defaultMemoryLimit(boolean withStore) {
+        return withStore ? new Quantity("256Mi") : MEMORY_LIMIT;
+    }
+
+    /**
+     * Adds the agent's share to the pod-level memory limit of a pod that has just been guarded, so that the program keeps
+     * its memory. A request that equals the limit rises with it, so that the pod stays Guaranteed.
+     */
+    public static void addToPodLimit(PodSpec guarded, boolean withStore) {
+        Quantity own = memoryLimit(HelperPods.agentOf(guarded).getResources());
+        Quantity share = own != null ? own : defaultMemoryLimit(withStore);
+        Quantity limit = memoryLimit(guarded.getResources());
+        if (limit == null || leavesRoom(guarded, limit, share)) {
+            return;
+        }
+        Quantity raised = new Quantity(limit.getNumericalAmount().add(share.getNumericalAmount())
+                .setScale(0, RoundingMode.CEILING).toPlainString());
+        ResourceRequirementsBuilder resources = new ResourceRequirementsBuilder(guarded.getResources());
+        Quantity request = guarded.getResources().getRequests().get(MEMORY);
+        if (request != null && request.compareTo(limit) == 0) {
+            resources.addToRequests(MEMORY, raised);
+        }
+        guarded.setResources(resources.addToLimits(MEMORY, raised).build());
+    }
+
+    /** For an injected or labelled pod with a memory limit of its own, which stays as its author wrote it. */
     public static Optional<String> sharedLimitWarning(PodSpec guarded) {
         Quantity limit = memoryLimit(guarded.getResources());
-        if (limit == null) {
+        if (limit == null || leavesRoom(guarded, limit, MEMORY_LIMIT)) {
             return Optional.empty();
         }
+        return Optional.of("the guard's agent shares the pod's memory limit of " + limit
+                + " (spec.resources.limits.memory), so a program that nearly fills it is OOMKilled; set it "
+                + MEMORY_LIMIT + " above the sum of the containers' memory limits, and give each container one");
+    }
+
+    /** Whether the limits of the pod's own containers leave the agent its share of the pod's limit. */
+    private static boolean leavesRoom(PodSpec guarded, Quantity limit, Quantity share) {
         BigDecimal left = limit.getNumericalAmount();
         for (Container container : PodContainers.all(guarded).toList()) {
             if (!GuardTemplate.OWN_CONTAINERS.contains(container.getName())) {
@@ -62,12 +95,7 @@ public final class AgentResources {
                         requireNonNullElse(memoryLimit(container.getResources()), limit).getNumericalAmount());
             }
         }
-        if (left.compareTo(MEMORY_LIMIT.getNumericalAmount()) >= 0) {
-            return Optional.empty();
-        }
-        return Optional.of("the guard's agent shares the pod's memory limit of " + limit
-                + " (spec.resources.limits.memory), so a program that nearly fills it is OOMKilled; set it "
-                + MEMORY_LIMIT + " above the sum of the containers' memory limits, and give each container one");
+        return left.compareTo(share.getNumericalAmount()) >= 0;
     }
 
     private static @Nullable Quantity memoryLimit(@Nullable ResourceRequirements resources) {

@@ -61,7 +61,10 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
 
     /** Of an injected workload. */
     public static GuardCoverage ofInjected(List<Pod> pods, Optional<HasMetadata> object, String holder) {
-        return of(pods, object, holder, List.of(), () -> object, GuardReports.INJECT_AGAIN);
+        List<String> warnings = findGuardedTemplates(activeGuarded(pods), object).stream()
+                .flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream()).distinct()
+                .toList();
+        return of(pods, object, holder, warnings, () -> object, GuardReports.INJECT_AGAIN);
     }
 
     public GuardCoverage withWarning(Optional<String> warning) {
@@ -115,9 +118,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
     /** {@code declared} supplies the object as its author wrote it, without the containers of webhooks. */
     private static GuardCoverage of(List<Pod> all, Optional<HasMetadata> object, String holder,
             List<String> specWarnings, Supplier<Optional<HasMetadata>> declared, String upgradeRemedy) {
-        List<Pod> pods = new ArrayList<>(all);
-        pods.removeIf(pod -> !GuardedPod.isGuarded(pod.getSpec()) || new PodFacts(pod).ended());
-        pods.sort(Comparator.comparing(pod -> pod.getMetadata().getName()));
+        List<Pod> pods = activeGuarded(all);
         List<PodTemplateSpec> templates = findGuardedTemplates(pods, object);
         List<String> warnings = new ArrayList<>(specWarnings);
         List<String> leftOut = findLeftOutByEarlierGuard(templates, declared);
@@ -131,12 +132,17 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         }
         warnings.addAll(InitFailures.warnings(pods));
         warnings.addAll(ForcedDeletion.warnings(pods));
-        templates.stream().flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream())
-                .distinct().forEach(warnings::add);
         List<String> unguarded = collectNames(templates, PodContainers::unguarded);
         List<String> guarded = without(collectNames(templates, PodContainers::guarded), unguarded);
         List<String> passive = without(collectNames(templates, PodContainers::passive), unguarded);
         return new GuardCoverage(guarded, passive, unguarded, List.copyOf(warnings), StandbyPlacement.of(pods, holder));
+    }
+
+    private static List<Pod> activeGuarded(List<Pod> all) {
+        List<Pod> pods = new ArrayList<>(all);
+        pods.removeIf(pod -> !GuardedPod.isGuarded(pod.getSpec()) || new PodFacts(pod).ended());
+        pods.sort(Comparator.comparing(pod -> pod.getMetadata().getName()));
+        return pods;
     }
 
     /** Those of the pods, or that of the object while there is no pod. */
