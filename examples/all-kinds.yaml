@@ -1,4 +1,5 @@
 # One workload of each kind in a configuration file: ./highlander up --config examples/all-kinds.yaml
+# Its images need Docker. Without it, add `--runtime process`, which runs their commands on this machine.
 #
 # Edits apply a second after you save, and affect only the changed workloads. An invalid file is reported and ignored.
 

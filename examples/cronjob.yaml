@@ -1,4 +1,4 @@
-# A cron job whose runs never overlap:
+# A cron job whose runs never overlap. It is a host program of `highlander up`; on Kubernetes, add `image: busybox:1.36`.
 #
 #   kubectl apply -f examples/cronjob.yaml
 #   kubectl get wlc -o wide    # its schedule, and when it last ran
@@ -10,7 +10,6 @@ kind: WorkloadCronJob
 metadata:
   name: tidy
 spec:
-  image: busybox:1.36
   schedule: "* * * * *"          # each minute
   timeZone: Europe/Berlin        # the controller's if left out
   script:

@@ -1,4 +1,4 @@
-# Kubernetes' own objects, in the cluster of ./highlander up: kubectl apply -f examples/deployment.yaml
+# Kubernetes' own objects, in the cluster of ./highlander up --runtime process: kubectl apply -f examples/deployment.yaml
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: web}

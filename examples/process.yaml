@@ -11,7 +11,7 @@ kind: WorkloadProcess
 metadata:
   name: ticker
 spec:
-  image: busybox:1.36            # the process runtime runs commands of this machine; elsewhere the image is pulled
+  image: busybox:1.36            # under `highlander up` without Docker, leave it out
   script:
     strict: true
     commands:

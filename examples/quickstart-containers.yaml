@@ -1,5 +1,5 @@
 # quickstart.yaml with an image for each workload. `./highlander up` runs this file where host programs may be unable to run:
-# with another --runtime than `process`, and with --simulated-nodes.
+# with another --runtime than `host` or `process`, and with --simulated-nodes.
 
 storageType: memory        # enough for one controller; docs/controller/controller.md lists the other lease stores
 cluster:

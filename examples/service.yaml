@@ -6,7 +6,7 @@
 #   kubectl scale wls/board --replicas=2     # by its custom resource: the deployment alone would be put back
 #   kubectl delete -f examples/service.yaml
 #
-# It answers on port 8099; with `./highlander up` that is a port of this machine: curl localhost:8099
+# It answers on port 8099; with `./highlander up --runtime process` that is a port of this machine: curl localhost:8099
 apiVersion: highlander.plexobject.io/v1
 kind: WorkloadService
 metadata:

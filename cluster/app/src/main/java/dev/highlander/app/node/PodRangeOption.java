@@ -27,7 +27,7 @@ public final class PodRangeOption {
      * @throws UserError if the CIDR is invalid or in use, or the runtime or the host does not support it
      */
     public RuntimeChoice choose(RuntimeKind kind, ServiceRange services) throws InterruptedException {
-        if (kind == RuntimeKind.PROCESS) {
+        if (kind.runsProcesses()) {
             // Before anything starts: with --nodes the runtime is opened in other processes.
             OperatingSystem.current().requireProcessRuntime();
         }
@@ -39,9 +39,9 @@ public final class PodRangeOption {
             if (pods.overlaps(services.addresses())) {
                 throw new UserError(NAME + " " + range + ": expected a range apart from that of services, " + services);
             }
-            if (kind != RuntimeKind.PROCESS) {
+            if (!kind.runsProcesses()) {
                 throw new UserError(NAME + " " + range
-                        + ": expected --runtime process with it; other runtimes choose addresses themselves");
+                        + ": expected --runtime process or host with it; other runtimes choose addresses themselves");
             }
             ProcessRuntime.check(pods);
             return new RuntimeChoice(kind, Optional.of(pods));

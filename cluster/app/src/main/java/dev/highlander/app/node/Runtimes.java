@@ -64,13 +64,13 @@ public final class Runtimes {
     public ContainerRuntime open(RuntimeChoice wanted) throws IOException, InterruptedException {
         Optional<RuntimeKind> before = remembered();
         RuntimeKind kind = wanted.kind() != RuntimeKind.AUTO ? wanted.kind() : before.orElseGet(this::best);
-        if (before.isPresent() && before.get() != kind) {
+        if (before.isPresent() && !storedName(before.get()).equals(storedName(kind))) {
             end(before.get());
         }
         ContainerRuntime runtime = start(kind, wanted);
         runtime.logArchive().ifPresent(archive -> archive.start(wanted.logs()));
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve(RUNTIME_FILE), name(kind) + "\n", StandardCharsets.US_ASCII);
+        Files.writeString(directory.resolve(RUNTIME_FILE), storedName(kind) + "\n", StandardCharsets.US_ASCII);
         return runtime;
     }
 
@@ -90,15 +90,16 @@ public final class Runtimes {
                 return RuntimeKind.DOCKER;
             }
         } catch (IOException e) {
-            log.info("no Docker engine can be used, so containers are processes: {}", e.getMessage());
+            log.info("no Docker engine can be used, so pods with an image will wait: {}", e.getMessage());
         }
-        return RuntimeKind.PROCESS;
+        return RuntimeKind.HOST;
     }
 
     private ContainerRuntime start(RuntimeKind kind, RuntimeChoice settings)
             throws IOException, InterruptedException {
         return switch (kind) {
-            case PROCESS, AUTO -> processes(settings.podRange(), settings.host());
+            case HOST, AUTO -> processes(settings.podRange(), settings.host().refusingImages());
+            case PROCESS -> processes(settings.podRange(), settings.host());
             case SIMULATED -> new SimulatedRuntime(clock);
             case DOCKER -> {
                 Path engine = engine().orElseThrow(() -> new UserError(
@@ -123,7 +124,7 @@ public final class Runtimes {
         try (ContainerRuntime runtime = start(old, RuntimeChoice.of(old))) {
             for (ObservedPod pod : runtime.list()) {
                 log.info("stopping pod {}/{}: its node no longer uses runtime {}", pod.record().namespace(),
-                        pod.record().name(), name(old));
+                        pod.record().name(), storedName(old));
                 runtime.remove(pod.record().uid());
             }
         }
@@ -133,18 +134,21 @@ public final class Runtimes {
         Path memory = directory.resolve(RUNTIME_FILE);
         if (Files.exists(memory)) {
             String name = Files.readString(memory, StandardCharsets.US_ASCII).strip().toUpperCase(Locale.ROOT);
-            return Optional.of(RuntimeKind.valueOf(name));
+            RuntimeKind kind = RuntimeKind.valueOf(name);
+            // Only the flag of this start may ignore images.
+            return Optional.of(kind.runsProcesses() ? RuntimeKind.HOST : kind);
         }
         // Directories without that file predate the other runtimes.
-        return Files.exists(directory.resolve("pods")) ? Optional.of(RuntimeKind.PROCESS) : Optional.empty();
+        return Files.exists(directory.resolve("pods")) ? Optional.of(RuntimeKind.HOST) : Optional.empty();
     }
 
     private Optional<Path> engine() {
         return DockerRuntime.socket(environment.getOrDefault("DOCKER_HOST", ""));
     }
 
-    private static String name(RuntimeKind kind) {
-        return kind.name().toLowerCase(Locale.ROOT);
+    /** The two runtimes of processes adopt each other's containers. */
+    private static String storedName(RuntimeKind kind) {
+        return kind.runsProcesses() ? "process" : kind.name().toLowerCase(Locale.ROOT);
     }
 
     private ContainerRuntime processes(Optional<AddressRange> podRange, HostOptions host)

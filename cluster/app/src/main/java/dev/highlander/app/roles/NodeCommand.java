@@ -75,7 +75,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Nullable
     Path dataDirectory;
 
-    @Option(names = "--runtime", paramLabel = "KIND", defaultValue = "AUTO", description = "The container runtime: ${COMPLETION-CANDIDATES}. Default: docker if an engine responds, else process.")
+    @Option(names = "--runtime", paramLabel = "KIND", defaultValue = "AUTO", description = "The container runtime: ${COMPLETION-CANDIDATES}. Default: docker if an engine responds, else host, on which a pod with an image waits.")
     RuntimeKind runtime = RuntimeKind.AUTO;
 
     @Option(names = "--pod-manifest-path", paramLabel = "DIR", description = "A directory of static pod manifests.")

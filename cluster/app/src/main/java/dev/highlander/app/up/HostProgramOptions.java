@@ -51,7 +51,7 @@ final class HostProgramOptions implements AutoCloseable {
             printer = Optional.of(printed::printLine);
         }
         return new RuntimeChoice(runtime.kind(), runtime.podRange(), runtime.logs(),
-                new HostOptions(variables::get, printer, limits.limits()));
+                new HostOptions(variables::get, printer, limits.limits(), false));
     }
 
     /** Where {@code up} prints its own messages. */

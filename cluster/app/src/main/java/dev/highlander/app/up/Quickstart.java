@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /** The file that {@code up} runs without {@code --config}. */
 final class Quickstart {
     private static final String HOST_PROGRAMS = "examples/quickstart.yaml";
-    /** The same workloads with an image, which every runtime can run. */
+    /** The same workloads with an image, for Docker and simulated nodes. */
     private static final String CONTAINERS = "examples/quickstart-containers.yaml";
 
     private Quickstart() {}
@@ -24,7 +24,7 @@ final class Quickstart {
      * @throws UserError if the file is missing
      */
     static Path file(Path home, RuntimeKind runtime, boolean simulatedNodes) {
-        boolean runsHostPrograms = runtime == RuntimeKind.PROCESS && !simulatedNodes;
+        boolean runsHostPrograms = runtime.runsProcesses() && !simulatedNodes;
         Path file = home.resolve(runsHostPrograms ? HOST_PROGRAMS : CONTAINERS);
         if (!Files.exists(file)) {
             throw new UserError("there is no " + file + "; name the workloads with --config FILE");

@@ -21,6 +21,7 @@ import dev.highlander.app.node.PodRangeOption;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.app.node.ServiceRangeOption;
+import dev.highlander.console.internal.SocketOwners;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.internal.ClusterPorts;
 import dev.highlander.controlplane.node.network.ServiceRange;
@@ -63,7 +64,7 @@ import picocli.CommandLine.Spec;
         "  highlander up --store postgres://me@db/cluster --address 10.0.0.1    one of several servers",
         "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
 public final class UpCommand implements Callable<Integer> {
-    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml, or examples/quickstart-containers.yaml with simulated nodes or another runtime than process.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml, or examples/quickstart-containers.yaml with simulated nodes or another runtime than host or process.")
     @Nullable
     Path config;
 
@@ -80,7 +81,7 @@ public final class UpCommand implements Callable<Integer> {
     @Option(names = "--ephemeral", description = "Keep everything in memory and a temporary directory.")
     boolean ephemeral;
 
-    @Option(names = "--runtime", paramLabel = "KIND", description = "The container runtime: process, docker, simulated, or auto (docker if a local engine responds, else process). Default: process for the quick start and for a new data directory with host programs, else auto.")
+    @Option(names = "--runtime", paramLabel = "KIND", description = "The runtime: host (host programs; a pod with an image waits), process (also runs the commands of images, on this machine), docker, simulated, or auto (docker if a local engine responds, else host). Default: host for the quick start and for a new data directory with host programs, else auto.")
     @Nullable
     RuntimeKind runtime;
 
@@ -100,7 +101,7 @@ public final class UpCommand implements Callable<Integer> {
     @Nullable
     String simulatedJobs;
 
-    @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory, and renewed at each start if the console has other credentials too. Without it, every local process has access, including pods.")
+    @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory, and renewed at each start if the console has other credentials too. Default: root and the account that runs up need no token, and others have no access. Outside Linux a token is always required.")
     boolean requireToken;
 
     @Option(names = "--no-cluster-ports", description = "Never bind ports 443 and 53 of the cluster IPs, which keeps nginx or dnsmasq from listening on all addresses. Containers then cannot resolve the names of services. Default: they are bound before the first workload with an image.")
@@ -155,6 +156,8 @@ public final class UpCommand implements Callable<Integer> {
             throw new UserError("--no-cluster-ports is for the node in this process; leave out --nodes " + nodes);
         }
         hostPrograms.check(nodes, controllers);
+        // Where the console cannot tell accounts apart, it would admit nobody.
+        requireToken |= !SocketOwners.OF_THIS_MACHINE.isAvailable();
         Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
         if (shared.isPresent() && (ephemeral || controllers > 1)) {
             throw new UserError(ephemeral
@@ -199,8 +202,8 @@ public final class UpCommand implements Callable<Integer> {
             defaults.put("--prune", "false");
         }
         LoadedConfig loaded = loadAtStart(defaults);
-        RuntimeChoice withLogs = logs.applyTo(runtime == null && isNewWithHostPrograms(loaded)
-                ? podRange.choose(RuntimeKind.PROCESS, services)
+        RuntimeChoice withLogs = logs.applyTo(runtime == null && !train && isNewWithHostPrograms(loaded)
+                ? podRange.choose(RuntimeKind.HOST, services)
                 : requested, nodes > 0);
         RuntimeChoice containers = hostPrograms.applyTo(withLogs,
                 shared.isPresent() || loaded.config().storageType() == StorageType.DATABASE);
@@ -338,9 +341,15 @@ public final class UpCommand implements Callable<Integer> {
         return taken;
     }
 
-    /** The quick start uses the process runtime, which runs host programs. */
+    /** The quick start has host programs. The training also starts containers of its own. */
     private RuntimeKind runtimeKind() {
-        return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
+        if (runtime != null) {
+            return runtime;
+        }
+        if (train) {
+            return RuntimeKind.PROCESS;
+        }
+        return config == null ? RuntimeKind.HOST : RuntimeKind.AUTO;
     }
 
     /** An existing node keeps its runtime, because a change stops its pods. */

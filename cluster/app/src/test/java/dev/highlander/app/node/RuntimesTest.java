@@ -42,10 +42,26 @@ class RuntimesTest {
     void withoutAnEngineContainersAreProcesses() throws Exception {
         try (ContainerRuntime runtime = runtimes("unix:///nowhere").open(RuntimeChoice.of(RuntimeKind.AUTO))) {
             assertThat(runtime.version()).startsWith("process://");
+            assertThat(runtime.refusesImages()).isTrue();
         }
         assertThatThrownBy(() -> runtimes("unix:///nowhere").open(RuntimeChoice.of(RuntimeKind.DOCKER)))
                 .isInstanceOf(UserError.class)
                 .hasMessageContaining("no Docker engine");
+    }
+
+    @Test
+    void onlyTheFlagOfThisStartIgnoresImages() throws Exception {
+        try (ContainerRuntime runtime = runtimes("").open(RuntimeChoice.of(RuntimeKind.PROCESS))) {
+            assertThat(runtime.refusesImages()).isFalse();
+            runtime.open(new PodRecord(POD, "default", "web", 0, Duration.ZERO, Instant.EPOCH));
+        }
+        for (RuntimeKind kind : List.of(RuntimeKind.AUTO, RuntimeKind.HOST)) {
+            try (ContainerRuntime runtime = runtimes("").open(RuntimeChoice.of(kind))) {
+                assertThat(runtime.refusesImages()).isTrue();
+                assertThat(runtime.list()).as("the pod is adopted").hasSize(1);
+            }
+            assertThat(directory.resolve("runtime")).hasContent("process");
+        }
     }
 
     @Test

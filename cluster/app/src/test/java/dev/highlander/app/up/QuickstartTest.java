@@ -14,11 +14,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 class QuickstartTest {
     @Test
     void theProcessRuntimeGetsHostPrograms() {
+        assertThat(workloads(RuntimeKind.HOST, false)).hasSize(3).allMatch(QuickstartTest::isHostProgram);
         assertThat(workloads(RuntimeKind.PROCESS, false)).hasSize(3).allMatch(QuickstartTest::isHostProgram);
     }
 
     @ParameterizedTest
-    @EnumSource(names = "PROCESS", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(names = {"HOST", "PROCESS"}, mode = EnumSource.Mode.EXCLUDE)
     void anotherRuntimeGetsContainers(RuntimeKind runtime) {
         assertThat(workloads(runtime, false)).hasSize(3).noneMatch(QuickstartTest::isHostProgram);
     }

@@ -187,6 +187,11 @@ final class ContainerStarter {
     private boolean provide(Pod pod, Action.Start start, PodState work)
             throws ConfigurationMissing, IOException, InterruptedException {
         Container container = start.container();
+        Optional<String> refusal = runtime.refusesImages() ? UserImages.refusal(pod, container) : Optional.empty();
+        if (refusal.isPresent()) {
+            recordFailure(pod, start, work, "ErrImageNeverPull", refusal.get());
+            return false;
+        }
         runtime.openNetwork(start.attempt().pod(), Launches.network(pod));
         Image image = Launches.image(container, credentials(pod));
         switch (runtime.image(start.attempt(), image)) {

@@ -17,9 +17,6 @@ import java.util.TreeMap;
 
 /** Turns the pod of a workload without an image into that of a {@link HostProgram}. */
 final class HostPod {
-    /** A container must name an image. The domain is reserved, so no other runtime can pull one by mistake. */
-    private static final String NO_IMAGE = "highlander.invalid/host-program";
-
     private HostPod() {}
 
     /** Changes the pod in place if the workload is a host program, and returns it. */
@@ -30,7 +27,7 @@ final class HostPod {
         }
         HostProgram.Mode mode = mode(spec);
         Container main = PodTemplates.main(pod);
-        main.setImage(NO_IMAGE);
+        main.setImage(HostProgram.NO_IMAGE);
         new HostProgram(mode, template.user().orElse(""), template.envFile().orElse("")).applyTo(pod.getSpec(), main);
         pod.getSpec().setDnsPolicy("Default");
         if (mode.isPlainProcess()) {

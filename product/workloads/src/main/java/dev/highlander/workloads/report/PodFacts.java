@@ -282,11 +282,11 @@ public record PodFacts(Pod pod) {
             return "it waits for server " + server + "; `highlander servers` lists the servers. " + schedulerMessage;
         }
         if (StartClaim.isRequired(pod) && schedulerMessage.contains("node affinity/selector")) {
-            return "`failover` needs a matching server on which root runs `highlander up --runtime process`, 0.8.0 or later. "
+            return "`failover` needs a matching server on which root runs `highlander up --runtime host`, 0.8.0 or later. "
                     + schedulerMessage;
         }
         if (HostProgram.isIn(pod.getSpec()) && schedulerMessage.contains("node affinity/selector")) {
-            return "`image` is missing, so it is a host program, which needs a matching node of `highlander up --runtime process`;"
+            return "`image` is missing, so it is a host program, which needs a matching node of `highlander up --runtime host`;"
                     + " anywhere else, set `image`. " + schedulerMessage;
         }
         return schedulerMessage;

@@ -35,6 +35,11 @@ public interface ContainerRuntime extends AutoCloseable {
         return false;
     }
 
+    /** Whether a pod that names an image must wait, because its command would run on this machine, and nobody has asked for that. */
+    default boolean refusesImages() {
+        return false;
+    }
+
     /** Whether it can run a container as a plain process of this machine. */
     default boolean runsHostPrograms() {
         return false;

@@ -228,7 +228,7 @@ public final class ImportCommand implements Callable<Integer> {
                 : "Add the result to your controller's config file"
                         + (manifests
                                 ? "."
-                                : ", or run: highlander up " + (host ? "" : "--runtime process ") + "--config FILE");
+                                : ", or run: highlander up --config FILE");
         if (manifests) {
             return """
                     To switch over without a double run, at a time when no job is due:

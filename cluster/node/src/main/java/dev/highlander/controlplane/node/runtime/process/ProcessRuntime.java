@@ -73,6 +73,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final LogArchive archive;
     private final Launcher launcher;
     private final ProgramLimits programLimits;
+    private final boolean refusesImages;
     private final CommandResolver commands;
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
@@ -92,6 +93,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
                 archive::grew, host.printer());
         this.programLimits = host.limits();
+        this.refusesImages = host.refusesImages();
         this.launcher = new Launcher(machine, new LaunchResolver(machine, host.inherited()), directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
@@ -179,6 +181,11 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public boolean virtual() {
         return false;
+    }
+
+    @Override
+    public boolean refusesImages() {
+        return refusesImages;
     }
 
     @Override
