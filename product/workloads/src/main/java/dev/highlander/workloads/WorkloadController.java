@@ -407,7 +407,7 @@ public final class WorkloadController implements AutoCloseable {
     private Optional<NodeLossPolicy> findNodeLossPolicy(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
         return snapshot.rendering().map(rendering -> rendering.spec() instanceof ServiceSpec service
-                ? service.nodeLossPolicy()
+                ? service.effectiveNodeLossPolicy()
                 : ((ProcessSpec) rendering.spec()).nodeLossPolicy());
     }
 

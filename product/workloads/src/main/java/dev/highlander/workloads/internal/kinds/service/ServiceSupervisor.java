@@ -82,7 +82,7 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
 
     private static boolean waitsForNode(Snapshot snapshot) {
         return !(snapshot.rendering().map(Rendering::spec).orElse(null) instanceof ServiceSpec service
-                && service.nodeLossPolicy() == NodeLossPolicy.REPLACE);
+                && service.effectiveNodeLossPolicy() == NodeLossPolicy.REPLACE);
     }
 
     private static Fault nodeLost(Pod pod) {
