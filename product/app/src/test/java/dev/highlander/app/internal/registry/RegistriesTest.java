@@ -13,8 +13,11 @@ import dev.highlander.testsupport.SystemMessages;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -45,6 +48,8 @@ class RegistriesTest {
     @TempDir
     static Path folder;
     private static LocalRegistry open;
+    /** Serves the open registry over TLS, as the storage to which a registry redirects. */
+    private static HttpsServer storage;
     private static String digest;
 
     @BeforeAll
@@ -52,10 +57,14 @@ class RegistriesTest {
         Tools.require("docker-registry");
         open = LocalRegistry.open(folder);
         digest = open.pushImage("team/web", "1", "amd64", SERVER);
+        storage = front(RegistriesTest::relay);
     }
 
     @AfterAll
     static void stop() {
+        if (storage != null) {
+            storage.stop(0);
+        }
         if (open != null) {
             open.close();
         }
@@ -117,8 +126,7 @@ class RegistriesTest {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write("{\"token\": \"granted\"}".getBytes(UTF_8));
             } else if (shown.equals("Bearer granted")) {
-                exchange.getResponseHeaders().add("Location", "http://" + open.host() + exchange.getRequestURI());
-                exchange.sendResponseHeaders(307, -1);
+                redirect(exchange, exchange.getRequestURI().toString());
             } else {
                 exchange.getResponseHeaders().add("WWW-Authenticate",
                         "Bearer realm=\"https://" + host + "/token\",service=\"test\"");
@@ -212,6 +220,22 @@ class RegistriesTest {
     }
 
     @Test
+    void aRedirectToPlainHttpIsRefused() throws Exception {
+        HttpsServer front = front(exchange -> {
+            exchange.getResponseHeaders().add("Location", "http://" + open.host() + exchange.getRequestURI());
+            exchange.sendResponseHeaders(307, -1);
+            exchange.close();
+        });
+        try {
+            assertThatThrownBy(() -> registries(List.of(), List.of(folder.resolve("tls.crt")))
+                    .read(host(front) + "/team/web:1", Optional.empty()))
+                    .hasMessageContaining("serve its storage over HTTPS");
+        } finally {
+            front.stop(0);
+        }
+    }
+
+    @Test
     void aMirrorCannotSwapTheImageOfAnIndex() throws Exception {
         open.pushIndex("swapped", "1", Map.of("amd64", SERVER));
         open.pushImage("swapped", "other", "amd64", "{\"Entrypoint\": [\"/other\"]}");
@@ -282,9 +306,19 @@ class RegistriesTest {
     }
 
     private static void redirect(HttpExchange exchange, String path) throws IOException {
-        exchange.getResponseHeaders().add("Location", "http://" + open.host() + path);
+        exchange.getResponseHeaders().add("Location", "https://" + host(storage) + path);
         exchange.sendResponseHeaders(307, -1);
         exchange.close();
+    }
+
+    private static void relay(HttpExchange exchange) throws IOException {
+        URLConnection source = URI.create("http://" + open.host() + exchange.getRequestURI()).toURL().openConnection();
+        source.setRequestProperty("Accept", exchange.getRequestHeaders().getFirst("Accept"));
+        try (exchange; InputStream content = source.getInputStream()) {
+            exchange.getResponseHeaders().add("Content-Type", source.getContentType());
+            exchange.sendResponseHeaders(200, source.getContentLengthLong());
+            content.transferTo(exchange.getResponseBody());
+        }
     }
 
     private static ImageConfig readThrough(Map<String, String> environment, Set<String> plainHttp) throws IOException {
