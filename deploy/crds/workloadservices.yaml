@@ -3951,9 +3951,8 @@ spec:
                   enum:
                     - wait
                     - replace
-                  description: 'What happens when the node of a single replica is unreachable: wait for the node, or replace
-                    the pod, which runs it twice if the node was only partitioned.'
-                  default: wait
+                  description: 'What happens when the node of a single replica is unreachable: wait for the node (the default),
+                    or replace the pod, which runs it twice if the node was only partitioned.'
               description: The desired state.
             status:
               type: object

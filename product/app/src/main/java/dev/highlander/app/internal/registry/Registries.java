@@ -174,7 +174,8 @@ public final class Registries implements ImageConfig.Source {
             return "its certificate is not trusted; " + remedies.tls;
         }
         if (status / 100 == 3) {
-            return "its redirect (HTTP " + status + ") was not followed; if that leads to plain HTTP, serve its storage over HTTPS";
+            return "its redirect (HTTP " + status
+                    + ") was not followed; if that leads to plain HTTP, serve its storage over HTTPS";
         }
         if (status != 0) {
             return status == 404 ? "it has no such image" : "it responded with HTTP " + status;
