@@ -136,7 +136,7 @@ run_spring() {
 run_sharded_operator() {
   local -x KUBECONFIG=$work/manual-cluster/kubeconfig
   # Not through ./highlander, which might rebuild the jars or train its start-up cache.
-  start_logged cluster "$java25/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$home/cluster/app/target/highlander/lib/*" \
+  start_logged cluster "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$home/cluster/app/target/highlander/lib/*" \
     dev.highlander.app.Main up --data-dir "$work/manual-cluster" --runtime simulated --port 0 --api-port 0
   eventually "a kubeconfig" test -s "$KUBECONFIG"
   eventually "the cluster" kubectl get shardconfigs,shardinstances
