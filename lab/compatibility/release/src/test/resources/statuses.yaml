@@ -46,6 +46,7 @@ reasons:
     FailedCreate: ["its pods are rejected", "fix what the message quotes, such as a quota, Pod Security or a missing ServiceAccount"]
     FailedCreatePodSandBox: ["the node cannot set up the pod", "check the node's container runtime and network plugin"]
     FailedMount: ["a volume cannot be mounted", "create the Secret, ConfigMap or claim that the message names"]
+    Finishing: ["the job has [left the config file](../controller/workloads.md#renaming-or-removing-a-workload), and its active run goes on", "nothing; `highlander stop` ends the run"]
     Gone: ["its pods are gone, and another finalizer holds the custom resource", "see `metadata.finalizers`"]
     GuardedPodsRemain: ["an injected object has lost its guard, and its unguarded pods wait for the guarded ones", "inject it again, or [remove the guard](../guard/inject.md#removing-the-guard) properly"]
     GuardStuck: ["the agent or gate of a run, or of a labelled or injected pod, cannot start, or an unready pod holds up the removal of the guard", "follow the message, then delete the pod"]

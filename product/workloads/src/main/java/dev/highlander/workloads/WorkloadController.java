@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import dev.highlander.workloads.internal.EditNotes;
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.NodeLossPolicy;
@@ -336,9 +337,25 @@ public final class WorkloadController implements AutoCloseable {
         return workloads().stream().map(context::report).toList();
     }
 
-    /** The status of the removed workloads whose pods are still stopping. */
+    /** The status of the removed workloads whose pods are still stopping, or whose runs go on. */
     public List<WorkloadReport> stoppingReports() {
-        return context.predecessors.stopping().map(context::report).toList();
+        return Stream.concat(context.predecessors.stopping(), context.removedJobs.finishing().stream()).distinct()
+                .map(context::report).toList();
+    }
+
+    /** The status of the jobs of one name that have left the config file, and whose history is kept. */
+    public List<WorkloadReport> removedJobReports(String name) {
+        return context.removedJobs.keys().stream().filter(key -> key.name().equals(name)).map(context::report).toList();
+    }
+
+    /** Sets how long the history of a job that has left the config file is kept; 30 days by default. */
+    public void keepRemovedJobs(Duration duration) {
+        context.removedJobs.keepFor(duration);
+    }
+
+    /** What the last edits of the config file leave running or do not start, as lines for people. */
+    public List<String> describeEdit(List<WorkloadKey> added, List<WorkloadKey> changed) {
+        return new EditNotes(context).of(added, changed);
     }
 
     /** The status of the workloads that {@code inject} has guarded, in the order of their keys. The controller only follows their Leases. */
@@ -499,7 +516,7 @@ public final class WorkloadController implements AutoCloseable {
 
     private boolean isHostProgram(WorkloadKey key) {
         WorkloadSpec spec = findDeclaredSpec(key);
-        return spec != null && spec.template().isHostProgram();
+        return spec == null ? context.removedJobs.isHostProgram(key) : spec.template().isHostProgram();
     }
 
     private @Nullable WorkloadSpec findDeclaredSpec(WorkloadKey key) {

@@ -300,7 +300,7 @@ public final class WorkloadOrders {
                             + key.name() + "`");
         }
         List<Run> active = new ArrayList<>();
-        for (Run run : readRuns(key, records.history(key)).runs()) {
+        for (Run run : runsToStop(key)) {
             RecordedRun recorded = run.recorded();
             if (!recorded.result().hasEnded() && (name.isEmpty() || recorded.name().equals(name.get()))) {
                 active.add(run);
@@ -452,6 +452,15 @@ public final class WorkloadOrders {
                 ? key + " has no CronJob yet; is there a controller that leads?"
                 : key + " cannot run until its earlier version has stopped; `highlander describe " + key.name()
                         + "` shows what it waits for");
+    }
+
+    /** A job that has left the config file may still have a run. */
+    private List<Run> runsToStop(WorkloadKey key) {
+        if (desiredStates.declared(key) instanceof DesiredState.Absent && injected.of(key).isEmpty()) {
+            Scope scope = snapshots.scope(key, OptionalLong.empty());
+            return new ApiReader(client).list(Job.class, scope).stream().map(Run::new).toList();
+        }
+        return readRuns(key, records.history(key)).runs();
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */

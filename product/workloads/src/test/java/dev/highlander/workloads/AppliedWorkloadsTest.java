@@ -40,7 +40,8 @@ class AppliedWorkloadsTest {
             assertThat(standby.applied().check(first.key())).as(fields).isEqualTo(new Verdict(Set.of(), false));
         }
         cluster.configure();
-        assertThat(standby.applied().check(first.key())).as("removed").isEqualTo(new Verdict(Set.of(), false));
+        assertThat(standby.applied().check(first.key())).as("removed, where only a run goes on")
+                .isEqualTo(new Verdict(kind == WorkloadKind.CRON_JOB ? Set.of(uid) : Set.of(), false));
         standby.pruneFileWorkloads(false);
         assertThat(standby.applied().check(first.key())).as("unlisted").isEqualTo(new Verdict(Set.of(uid), true));
     }

@@ -211,6 +211,22 @@ class NotificationsTest {
                 .containsPattern("highlander run default/backup --from \\S+T12:01:00Z --to \\S+T12:01:00Z");
     }
 
+    @Test
+    void theFailureOfARemovedJobsLastRunIsReported() {
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: backup, image: app, args: [work], timeZone: UTC, backoffLimit: 0, schedule: '1 12 * * *'}"));
+        cluster.lead();
+        cluster.idle();
+        assertThat(isDrained()).isTrue();
+        cluster.pass(Duration.ofSeconds(30));
+        Pod pod = started(1);
+        cluster.configure();
+        cluster.kubelet.exit(pod, 3);
+        cluster.until("its CronJob is gone", () -> cluster.all(CronJob.class).isEmpty());
+        tickUntil(() -> !events().isEmpty());
+        assertThat(events()).containsExactly("backup RunFailed");
+    }
+
     private void inject(String yaml) {
         Manifest manifest = Manifest.read("test", yaml);
         InjectOptions.Agent agent = new InjectOptions.Agent("highlander:1",

@@ -2,6 +2,8 @@ package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.Optional;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -244,9 +246,21 @@ class WorkloadModelTest {
                     return true;
                 }
                 cluster.pass(Duration.ofSeconds(10));
+                stopRunsOfRemovedJobs();
                 return false;
             });
             assertThat(cluster.kubelet.overlaps()).isEmpty();
+        }
+
+        /** These programs never end by themselves. */
+        private void stopRunsOfRemovedJobs() {
+            for (WorkloadReport removed : cluster.leader().stoppingReports()) {
+                try {
+                    cluster.leader().orders().stop(removed.key(), Optional.empty());
+                } catch (OrderRefusedException | KubernetesClientException _) {
+                    // It is no job, or its run has just ended.
+                }
+            }
         }
 
         private boolean isSettled(Entry entry) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import java.util.List;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadReader;
@@ -14,6 +15,13 @@ public final class Workloads {
     /** The process that an entry of a config file describes. */
     public static Workload process(String yaml) {
         return of(WorkloadKind.PROCESS, yaml);
+    }
+
+    /** The processes that an entry of a config file describes, which are several if it has {@code copies}. */
+    public static List<Workload> copies(String yaml) {
+        Problems problems = new Problems();
+        Value entry = YamlDocument.read("test.yaml", yaml, problems).orElseThrow();
+        return WorkloadReader.allFromConfig(WorkloadKind.PROCESS, entry, "entry", "default", problems);
     }
 
     /** The workload that an entry of a config file describes. */

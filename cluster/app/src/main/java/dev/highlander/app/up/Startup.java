@@ -226,8 +226,10 @@ final class Startup {
             EventLines events) {
         RunningController.Place place = new RunningController.Place(cluster.client(), true, leases,
                 cluster.embedded()::trouble, !options.storage().isShared());
-        return closing.add("controller", RunningController.start(place, config, time, clock,
+        RunningController controller = closing.add("controller", RunningController.start(place, config, time, clock,
                 event -> onEvent(event, events), this::onLeadershipChange, events, workloads, cluster.hold()));
+        controller.keepRemovedJobs(options.containers().logs().maxAge());
+        return controller;
     }
 
     private void onEvent(EventView event, EventLines events) {

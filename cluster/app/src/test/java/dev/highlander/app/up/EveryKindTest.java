@@ -124,6 +124,13 @@ class EveryKindTest {
         patiently().until(() -> second.entrySet().stream().allMatch(entry -> entry.getKey() == WorkloadKind.CRON_JOB
                 || entry.getValue().sleeper.processes().size() == 1));
         write.accept(Map.of());
+        if (prefix.equals("f")) {
+            // The run of a job that leaves the file goes on.
+            String job = name(prefix, WorkloadKind.CRON_JOB);
+            patiently().until(() -> world.workload(job).path("phase").asText().equals(Phase.Stopping.name()));
+            assertThat(requireNonNull(first.get(WorkloadKind.CRON_JOB)).sleeper.processes()).hasSize(1);
+            assertThat(world.cli("stop", job).code()).isZero();
+        }
         patiently().until(() -> Stream.of(Pod.class, CronJob.class, Deployment.class, StatefulSet.class, Service.class)
                 .allMatch(type -> left(type).isEmpty()));
         Stream.of(first, second).flatMap(desired -> desired.values().stream())

@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.internal.deploy.ReloadSocket;
 import dev.highlander.app.internal.server.PrivateFiles;
@@ -49,6 +50,9 @@ class ReloadTest {
             write("config.yaml", "include: up.d\ncluster: {name: other}");
             assertThat(reload(world, "shop.yaml", 0)).contains("removed cronjob shop/migrate",
                     "after a restart: cluster");
+            await().until(() -> !world.cli("workloads").out().contains("migrate"));
+            assertThat(world.cli("runs", "migrate").out()).contains("Succeeded");
+            assertThat(world.cli("logs", "shop/migrate").out()).contains("second");
             assertThat(world.kubectl().namespaces().withName("shop").get().isMarkedForDeletion()).isFalse();
         }
     }

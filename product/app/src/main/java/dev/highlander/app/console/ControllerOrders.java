@@ -157,8 +157,9 @@ public final class ControllerOrders implements WorkloadControl {
 
     private WorkloadKey cronJob(Name workload) {
         WorkloadKey key = key(workload);
-        if (key.kind() != WorkloadKind.CRON_JOB
-                || workloads.reports(key.name()).stream().noneMatch(report -> report.key().equals(key))) {
+        boolean isKnown = workloads.reports(key.name()).stream().anyMatch(report -> report.key().equals(key))
+                || workloads.removedJobReports(key.name()).stream().anyMatch(report -> report.key().equals(key));
+        if (key.kind() != WorkloadKind.CRON_JOB || !isKnown) {
             throw new RefusedException(
                     key + " has no history of runs, which only declared cron jobs have; `highlander describe "
                             + key.name() + "` shows its starts and exits");

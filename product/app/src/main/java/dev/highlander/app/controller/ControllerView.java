@@ -238,6 +238,11 @@ public final class ControllerView implements StatusSource, LeaderControl {
     }
 
     @Override
+    public List<WorkloadStatusView> removedJobs(String name) {
+        return views(controller.workloads().removedJobReports(name));
+    }
+
+    @Override
     public WorkloadDetail detail(WorkloadStatusView workload) {
         WorkloadKind kind = Stream.of(WorkloadKind.values()).filter(one -> one.type().equals(workload.kind().type()))
                 .findFirst()

@@ -149,6 +149,8 @@ final class ReloadHandler implements ReloadSocket.Handler {
         changes.changed().forEach(workload -> out.add("changed " + workload.key()));
         changes.removed().forEach(
                 workload -> out.add((current.prune() ? "removed " : "unlisted, but not pruned: ") + workload.key()));
+        out.addAll(controller.describeEdit(changes.added().stream().map(Workload::key).toList(),
+                changes.changed().stream().map(Workload::key).toList()));
         out.add((request.files().isEmpty() ? "all files" : String.join(", ", request.files()))
                 + " in force; since the last reload: " + changes);
 

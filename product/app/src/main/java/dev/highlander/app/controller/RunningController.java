@@ -383,6 +383,11 @@ public final class RunningController implements AutoCloseable {
         problems.include(ServerProblem.CONFIG_MISMATCH, view::configMismatch);
     }
 
+    /** Sets how long the history of a job that has left the config file is kept. */
+    public void keepRemovedJobs(Duration duration) {
+        controller.workloads().keepRemovedJobs(duration);
+    }
+
     /** Whether it runs on a server, and no workload is a container. */
     public boolean hasOnlyHostPrograms() {
         return view.hostOnlyNamespaces().isPresent();

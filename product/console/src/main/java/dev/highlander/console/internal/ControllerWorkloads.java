@@ -31,6 +31,11 @@ public record ControllerWorkloads(StatusSource source) implements WorkloadSource
     }
 
     @Override
+    public List<WorkloadStatusView> removedJobs(String name) {
+        return source.removedJobs(name);
+    }
+
+    @Override
     public Map<WorkloadControl.Name, PauseView> workloadPauses() {
         return source.workloadPauses();
     }

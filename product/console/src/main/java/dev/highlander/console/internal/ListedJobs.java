@@ -33,6 +33,11 @@ record ListedJobs(WorkloadSource all, Caller caller) implements WorkloadSource {
     }
 
     @Override
+    public List<WorkloadStatusView> removedJobs(String name) {
+        return all.removedJobs(name).stream().filter(this::isListed).toList();
+    }
+
+    @Override
     public Map<WorkloadControl.Name, PauseView> workloadPauses() {
         return Map.of();
     }

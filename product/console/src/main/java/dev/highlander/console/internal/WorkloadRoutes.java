@@ -397,18 +397,33 @@ public final class WorkloadRoutes {
                 Function.identity());
     }
 
+    /** A removed job counts only if no workload matches, so that it makes no name ambiguous. */
     private WorkloadStatusView status(Pattern pattern, String path, QueryParameters query) {
-        return choose(pattern, path, query, source::workloads, WorkloadStatusView::fullName);
+        String name = nameIn(pattern, path);
+        List<WorkloadStatusView> found = matching(name, query, source::workloads, WorkloadStatusView::fullName);
+        if (found.isEmpty()) {
+            found = matching(name, query, source::removedJobs, WorkloadStatusView::fullName);
+        }
+        return single(name, found, WorkloadStatusView::fullName);
     }
 
     /** Finds the one workload that a request names. Kind and namespace are needed only if the name is ambiguous. */
     private <T> T choose(Pattern pattern, String path, QueryParameters query, Function<String, List<T>> candidates,
             Function<T, WorkloadControl.Name> fullName) {
+        String name = nameIn(pattern, path);
+        return single(name, matching(name, query, candidates, fullName), fullName);
+    }
+
+    private static String nameIn(Pattern pattern, String path) {
         Matcher matcher = pattern.matcher(path);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(path);
         }
-        String name = matcher.group(1);
+        return matcher.group(1);
+    }
+
+    private static <T> List<T> matching(String name, QueryParameters query, Function<String, List<T>> candidates,
+            Function<T, WorkloadControl.Name> fullName) {
         Optional<String> namespace = query.text("namespace");
         Optional<WorkloadStatusView.Kind> kind = query.read("kind",
                 "one of " + Arrays.stream(WorkloadStatusView.Kind.values()).map(WorkloadStatusView.Kind::type)
@@ -420,7 +435,10 @@ public final class WorkloadRoutes {
                 namespace.or(() -> query.text("defaultNamespace")))
                 .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
                         && (kind.isEmpty() || kind.get() == w.kind()));
-        List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
+        return named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
+    }
+
+    private <T> T single(String name, List<T> found, Function<T, WorkloadControl.Name> fullName) {
         if (found.isEmpty() && caller.role() == Role.RUN) {
             throw new InvalidRequest(403,
                     caller.describeJobs() + "; " + name + " is not among them, or does not exist");

@@ -22,6 +22,11 @@ public interface WorkloadSource {
     /** The workloads with this name, in any namespace. */
     List<WorkloadStatusView> workloads(String name);
 
+    /** The jobs with this name that have left the config file, and whose history is kept. */
+    default List<WorkloadStatusView> removedJobs(String name) {
+        return List.of();
+    }
+
     /** The known pauses of single workloads. */
     Map<WorkloadControl.Name, PauseView> workloadPauses();
 

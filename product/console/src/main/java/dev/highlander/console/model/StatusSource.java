@@ -24,6 +24,11 @@ public interface StatusSource {
         return workloads().stream().filter(workload -> workload.name().equals(name)).toList();
     }
 
+    /** The jobs with this name that have left the config file, and whose history is kept. */
+    default List<WorkloadStatusView> removedJobs(String name) {
+        return List.of();
+    }
+
     /** The pause of the whole tenant. */
     default Optional<PauseView> tenantPause() {
         return Optional.empty();

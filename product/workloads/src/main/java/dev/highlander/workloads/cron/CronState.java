@@ -139,6 +139,16 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         return unfinished().stream().filter(run -> !run.deleting() && !run.waitsInBacklog()).toList();
     }
 
+    /** For a job that has left the config file: whether a run, or the record of its result, still needs the CronJob. */
+    public boolean isFinishing() {
+        return RemovedJobRules.isFinishing(this);
+    }
+
+    /** Whether a pod is of a run that has not begun, and so does not go on if its job has left the config file. */
+    public boolean isOfUnstartedRun(Pod pod) {
+        return RemovedJobRules.isOfUnstartedRun(this, pod);
+    }
+
     /** If a host program's run has only just started, when the CronJob's status must list it. A short run has ended by then. */
     public Optional<Instant> unlistedUntil(Run run) {
         Instant end = run.startedAt().plus(HostProgram.PROGRESS_DELAY);

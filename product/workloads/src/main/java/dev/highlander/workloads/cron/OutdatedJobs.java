@@ -94,7 +94,7 @@ final class OutdatedJobs {
     }
 
     /** A pod that is silent may be running, and a deletion would stop it. */
-    private static boolean mayDelete(CronState state, PodFacts pod) {
+    static boolean mayDelete(CronState state, PodFacts pod) {
         if (hasNotReachedNode(pod.pod()) || !PodNotice.START_HELD.messageOf(pod.pod()).isEmpty()) {
             return true;
         }

@@ -18,6 +18,7 @@ final class RepairStep {
                 // Before repairJobs deletes the interrupted Job.
                 RepairStep::retractSuccess,
                 RepairStep::repairJobs,
+                RemovedJobRules::stopUnstartedRun,
                 OutdatedJobs::next,
                 RepairStep::removeRestoredPod,
                 BacklogRules::track);

@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal;
 
+import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
+import dev.highlander.workloads.cron.CronState;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
@@ -48,6 +50,9 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
     /** Reads from memory, except for the ReplicaSets of a service. */
     public Verdict check(WorkloadKey key) {
         Snapshot snapshot = snapshots.read(key, OptionalLong.empty());
+        if (snapshot.rendering().isEmpty() && Planner.plan(snapshot, KindStrategies.of(key)).is(Reason.Finishing)) {
+            return ofRemovedJob(CronStrategy.state(snapshot).orElseThrow());
+        }
         boolean leftAlone = isLeftAlone(snapshot);
         boolean objectIsCurrent = !leftAlone && hasCurrentObject(snapshot);
         Set<String> current = new HashSet<>();
@@ -65,6 +70,17 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
                     .allMatch(job -> new Run(job).finished() || isCurrent(snapshot, job));
         }
         return new Verdict(current, complete);
+    }
+
+    /** A run that has begun goes on, with its retries. The leader stops any other, so it is complete only when the job is gone. */
+    private static Verdict ofRemovedJob(CronState state) {
+        Set<String> current = new HashSet<>();
+        for (Pod pod : state.pods()) {
+            if (!pod.isMarkedForDeletion() && !state.isOfUnstartedRun(pod)) {
+                current.add(pod.getMetadata().getUid());
+            }
+        }
+        return new Verdict(current, false);
     }
 
     /** Whether no leader will change its pods: it is invalid, paused or orphaned, or nothing is left of it. */

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal;
 
+import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /** Keeps a declared workload's custom resource and its record in step with the leader's epoch, its pods and its removal. */
 record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, RecordStore records, ExitRecorder exits,
         AttemptReporter attempts,
-        StatusWriter status, Predecessors predecessors, MetricsRecorder metrics, Consumer<WorkloadKey> forget) {
+        StatusWriter status, Predecessors predecessors, RemovedJobs removedJobs, MetricsRecorder metrics,
+        Consumer<WorkloadKey> forget) {
     private static final Logger log = LoggerFactory.getLogger(Bookkeeper.class);
 
     /** Takes note of a snapshot that was taken after that edit of the config file. */
@@ -91,6 +93,9 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
             RunHistory history = exits.withLastExit(snapshot.observed().pods(), snapshot.history());
             records.save(api, key, snapshot.record(),
                     startsAfresh(plan) ? history.with(FailureCount.reset(history.failures())) : history);
+            removedJobs.takeOver(api, snapshot);
+        } else if (removedJobs.contains(key) && snapshot.rendering().isEmpty()) {
+            return removedJobs.keep(api, snapshot, plan);
         } else if (records.record(key).filter(record -> Removal.mayPrecedeItsWorkload(snapshot, record))
                 .isPresent()) {
             records.fence(api, key);

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal;
 
+import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
@@ -84,6 +85,7 @@ public final class ControllerContext implements AutoCloseable {
     public final Predecessors predecessors;
     public final RecordStore records;
     public final RunStore runs;
+    public final RemovedJobs removedJobs;
     public final TimelineRecords timelines;
     public final Tracker tracker;
     public final GuardCache guards;
@@ -143,6 +145,7 @@ public final class ControllerContext implements AutoCloseable {
         predecessors = new Predecessors(cache, desired, renderings);
         records = new RecordStore(cache, settings.identity().tenant(), listener::recorded);
         runs = new RunStore(new ApiReader(client), cache, records);
+        removedJobs = new RemovedJobs(cache, desired, records, clock);
         timelines = new TimelineRecords(cache, settings.identity().tenant());
         tracker = new Tracker(time, memory);
         guards = new GuardCache(clock, time, memory);

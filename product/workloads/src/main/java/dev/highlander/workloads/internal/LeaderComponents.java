@@ -100,7 +100,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
     }
 
     private static Notifier notifier(ControllerContext context, LeaderApi leader, Authority authority) {
-        return new Notifier(new WorkloadObserver(context.desired, context.injected, context.runs,
+        return new Notifier(new WorkloadObserver(context.desired, context.injected, context.removedJobs, context.runs,
                 key -> context.injectedReports.of(key).orElseGet(() -> context.report(key)).status()),
                 new StateStore(leader.reader(), context.controllerNamespace, context.settings.namespace(),
                         context.settings.identity().tenant()),
@@ -128,7 +128,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()),
                         context.time),
                 new Bookkeeper(leader.api(), context.cache, context.desired, context.records,
-                        new ExitRecorder(context.client), attempts, status, context.predecessors, context.metrics,
+                        new ExitRecorder(context.client), attempts, status, context.predecessors, context.removedJobs,
+                        context.metrics,
                         forget),
                 new GuardProvisioner(leader, context.records,
                         new ImageConfigs(leader, context.records, context.registries, architectures, context.time),

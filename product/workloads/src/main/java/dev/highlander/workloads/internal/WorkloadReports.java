@@ -74,8 +74,11 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
 
     /** What a user should know, although it is no error. */
     private static String note(Snapshot snapshot, Plan plan) {
-        if (plan.reason() == Reason.Moving || plan.reason() == Reason.Ending) {
+        if (plan.reason() == Reason.Moving || plan.reason() == Reason.Ending || plan.reason() == Reason.Finishing) {
             return plan.message();
+        }
+        if (plan.gone() && snapshot.resource().isEmpty() && snapshot.record().isPresent()) {
+            return "it has left the config file, and only its history is kept";
         }
         // Only the newest pod counts, because a cron job keeps those of earlier specs.
         return snapshot.observed().pods().stream()

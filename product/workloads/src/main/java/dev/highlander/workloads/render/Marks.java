@@ -34,6 +34,8 @@ public final class Marks {
     public static final String SAME_SPEC = "highlander.plexobject.io/same-spec-generations";
     /** Annotation: a digest of what was rendered. */
     public static final String FINGERPRINT = "highlander.plexobject.io/fingerprint";
+    /** Value of {@link #FINGERPRINT} on the CronJob of a job that has left the config file. No spec matches it. */
+    public static final String REMOVED = "removed";
     /** Annotation: the workload's own labels and annotations that were written on the object, by name, with commas between. */
     public static final String OWN_NAMES = "highlander.plexobject.io/own-names";
     /** Annotation: how many pods this one follows on. */

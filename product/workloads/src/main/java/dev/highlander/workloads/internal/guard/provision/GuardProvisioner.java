@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.provision;
 
+import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
@@ -87,7 +88,8 @@ public final class GuardProvisioner {
         if (owner.isPresent()) {
             grants.allowLabels(snapshot, ownedBy(snapshot, owner.get()), false);
         }
-        if (plan.is(Phase.Refused)) {
+        // A removed job's run may be between two attempts, and then has no pod that shows its need of the rights.
+        if (plan.is(Phase.Refused) || plan.is(Reason.Finishing)) {
             return plan;
         }
         return images.await(snapshot, provisionRights(snapshot, plan));

@@ -3,6 +3,10 @@ package dev.highlander.workloads.internal.kinds.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.workloads.internal.pipeline.plan.Planner;
+import dev.highlander.workloads.internal.pipeline.plan.Action;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.custom.Phase;
@@ -64,6 +68,23 @@ public final class CronStrategy implements KindStrategy {
     @Override
     public Plan plan(Snapshot snapshot) {
         return ObjectPlanner.plan(snapshot, Optional.empty());
+    }
+
+    /** The CronJob is suspended first, so that no run starts between the look at its Jobs and its deletion. */
+    @Override
+    public Optional<Plan> finish(Snapshot snapshot) {
+        CronState state = state(snapshot).orElse(null);
+        if (state == null) {
+            return Optional.empty();
+        }
+        Plan plan = Plan.of(Phase.Stopping, Reason.Finishing,
+                "it has left the config file, and starts no further run; an active one goes on").requeue(Plan.RESYNC);
+        if (!new MarkedObject(state.cron()).annotation(Marks.FINGERPRINT).equals(Marks.REMOVED)) {
+            return Optional.of(plan.with(new Action.Retire(state.cron())).requeue(Plan.SOON));
+        }
+        return state.isFinishing()
+                ? Optional.of(plan.with(Planner.fence(snapshot.scope(), List.of(state.cron()))))
+                : Optional.empty();
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.highlander.workloads.internal.pipeline.apply;
 
+import dev.highlander.workloads.internal.pipeline.desired.DesiredState;
+import java.util.HashSet;
+import java.util.Set;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKey;
@@ -98,6 +101,7 @@ public final class PlanExecutor {
                 event(snapshot, object, Reason.Renewing, "recreating", ": an immutable field has changed");
             }
             case Action.Stop stop -> stop(snapshot, stop);
+            case Action.Retire(HasMetadata cron) -> retire(snapshot, cron);
             case Action.Orphan(HasMetadata object) ->
                 pending.written(key, api.annotate(object, Marks.ORPHANED, "true"));
             case Action.RecordConfig config -> recordConfig(snapshot, config);
@@ -126,26 +130,33 @@ public final class PlanExecutor {
     }
 
     private void stop(Snapshot snapshot, Action.Stop stop) {
+        if (hasUnseenRun(snapshot, stop.object())) {
+            return;
+        }
         if (stop.object() instanceof Pod pod) {
             tracker.stopping(snapshot.key(), pod, stop.next());
         }
         deleted(snapshot.key(), stop.object(), api.deleteWithPods(api.markStopping(stop.object())));
         metrics.stopping(snapshot.key());
         event(snapshot, stop.object(), Reason.Stopping, "stopping", ": " + stop.reason().message());
-        if (stop.object() instanceof CronJob && stop.reason() == Action.StopReason.UNWANTED) {
-            warnOfStoppedRuns(snapshot);
-        }
     }
 
-    /** The history goes with the cron job, so this is the only trace of such a run. */
-    private void warnOfStoppedRuns(Snapshot snapshot) {
-        for (Job job : snapshot.observed().jobs()) {
-            Run run = new Run(job);
-            if (!run.finished()) {
-                leader.events().warning(snapshot, Reason.Stopping, "run " + run.recorded().name()
-                        + " is stopped, because its cron job was removed, renamed or moved");
-            }
+    private void retire(Snapshot snapshot, HasMetadata cron) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/metadata/annotations").put(Marks.SUSPENDED, "true").put(Marks.FINGERPRINT, Marks.REMOVED);
+        pending.written(snapshot.key(), api.patch(cron, patch));
+    }
+
+    /** The cache may not show a run that has just started. Its event has the removed job planned again. */
+    private boolean hasUnseenRun(Snapshot snapshot, HasMetadata object) {
+        if (!(snapshot.desired() instanceof DesiredState.Absent(boolean evacuated)) || evacuated
+                || !new MarkedObject(object).annotation(Marks.FINGERPRINT).equals(Marks.REMOVED)) {
+            return false;
         }
+        Set<String> seen = new HashSet<>();
+        snapshot.observed().jobs().forEach(job -> seen.add(job.getMetadata().getResourceVersion()));
+        return leader.reader().list(Job.class, snapshot.scope()).stream()
+                .anyMatch(job -> !seen.contains(job.getMetadata().getResourceVersion()));
     }
 
     /** Under another field manager, so that our next apply keeps the annotations. The write before it has the fence check our epoch. */

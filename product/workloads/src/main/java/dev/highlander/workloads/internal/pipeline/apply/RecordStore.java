@@ -286,6 +286,23 @@ public final class RecordStore {
         }
     }
 
+    /** Sets annotations on a workload's record, which must exist. An empty value removes one. */
+    public void annotate(ApiWriter api, WorkloadKey key, Map<String, String> annotations) {
+        WorkloadRecord old = record(key).orElseThrow();
+        ObjectMetaBuilder metadata = new ObjectMetaBuilder(old.getMetadata());
+        annotations.forEach((name, value) -> {
+            if (value.isEmpty()) {
+                metadata.removeFromAnnotations(name);
+            } else {
+                metadata.addToAnnotations(name, value);
+            }
+        });
+        WorkloadRecord next = new WorkloadRecord();
+        next.setMetadata(metadata.build());
+        next.setSpec(old.getSpec());
+        pending.written(key, api.replace(next, next));
+    }
+
     /** Forgets a workload that was removed, so that one of the same name starts afresh. */
     public void delete(ApiWriter api, WorkloadKey key) {
         discardImport(key);

@@ -1,5 +1,8 @@
 package dev.highlander.workloads.internal.pipeline.desired;
 
+import dev.highlander.resources.internal.Copies;
+import dev.highlander.resources.WorkloadKind;
+import java.util.function.Predicate;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
@@ -22,7 +25,8 @@ import java.util.stream.Stream;
  * names, and can change what it runs at the same time. A workload's predecessors are:
  *
  * <ol>
- * <li>if an edit of the file added it, everything that the same edit removed;
+ * <li>if an edit of the file added it, the workers that the same edit removed, and for a job also the jobs. A copy that goes because its entry has
+ * fewer, and for a worker a job, count only with the same name or {@linkplain SameProgram program};
  * <li>a removed workload of the same name, or one that runs the same program;
  * <li>an entry of the file that still runs this program and is changing to another.
  * </ol>
@@ -143,21 +147,66 @@ public final class Predecessors {
      *
      * @param exists whether its main object exists, so that only its program can be new
      */
-    public synchronized String of(Workload workload, boolean exists) {
-        scan();
+    public String of(Workload workload, boolean exists) {
         WorkloadKey key = workload.key();
+        WorkloadKey other = find(workload, exists, _ -> true).orElse(null);
+        if (other == null) {
+            return "";
+        }
+        if (other.kind() == key.kind() && other.name().equals(key.name())) {
+            return "namespace " + other.namespace();
+        }
+        return "what may be its old name, " + other.namespace() + "/" + other.name()
+                + (other.kind() == key.kind() ? "" : " (a " + other.kind() + ")");
+    }
+
+    /** The first of a workload's predecessors that passes a filter. */
+    public synchronized Optional<WorkloadKey> find(Workload workload, boolean exists, Predicate<WorkloadKey> filter) {
+        scan();
         String program = renderings.of(workload).program();
-        return changingFrom.getOrDefault(program, Set.of()).stream().filter(other -> !program(other).equals(program))
-                .findFirst()
-                .or(() -> leaving.stream().filter(other -> (!exists && removedWith(key, other))
-                        || programsOf(other, cache.mainObjectsOf(other))
-                                .anyMatch(runs -> runs.equals(program) || (!exists && other.name().equals(key.name()))))
-                        .filter(other -> desiredStates.of(other) instanceof DesiredState.Absent).findFirst())
-                .map(other -> other.kind() == key.kind() && other.name().equals(key.name())
-                        ? "namespace " + other.namespace()
-                        : "what may be its old name, " + other.namespace() + "/" + other.name()
-                                + (other.kind() == key.kind() ? "" : " (a " + other.kind() + ")"))
-                .orElse("");
+        for (WorkloadKey other : changingFrom.getOrDefault(program, Set.of())) {
+            if (!program(other).equals(program) && filter.test(other)) {
+                return Optional.of(other);
+            }
+        }
+        for (WorkloadKey other : leaving) {
+            boolean sameName = !exists && other.name().equals(workload.key().name());
+            boolean precedes = (!exists && mayBeRenamedFrom(workload, other))
+                    || programsOf(other, cache.mainObjectsOf(other)).anyMatch(runs -> sameName || runs.equals(program));
+            if (precedes && desiredStates.of(other) instanceof DesiredState.Absent && filter.test(other)) {
+                return Optional.of(other);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A run or a copy's last task may take hours, so not everything that the same edit has added waits for it. */
+    private boolean mayBeRenamedFrom(Workload added, WorkloadKey removed) {
+        if (!removedWith(added.key(), removed)) {
+            return false;
+        }
+        boolean needsSameProgram = removed.kind() == WorkloadKind.CRON_JOB
+                ? added.key().kind() != WorkloadKind.CRON_JOB
+                : isSurplusCopy(removed);
+        if (!needsSameProgram || removed.name().equals(added.key().name())) {
+            return true;
+        }
+        HasMetadata plain = renderings.of(added).plain().getFirst().object();
+        return Stream.concat(cache.mainObjectsOf(removed), cache.podsOf(removed).stream())
+                .anyMatch(object -> SameProgram.runs(object, plain));
+    }
+
+    /** Whether a process goes because its entry has fewer copies. Its label tells, because any may be called {@code worker-2}. */
+    private boolean isSurplusCopy(WorkloadKey key) {
+        int dash = key.name().lastIndexOf('-');
+        if (key.kind() != WorkloadKind.PROCESS || dash < 0) {
+            return false;
+        }
+        String entry = key.name().substring(0, dash);
+        Optional<Workload> first = desiredStates
+                .entry(new WorkloadKey(key.kind(), key.namespace(), Copies.name(entry, 1)));
+        return first.flatMap(Copies::entryOf).equals(Optional.of(entry))
+                && cache.podsOf(key).stream().allMatch(pod -> new PodFacts(pod).label(Copies.LABEL).equals(entry));
     }
 
     private boolean removedWith(WorkloadKey added, WorkloadKey removed) {

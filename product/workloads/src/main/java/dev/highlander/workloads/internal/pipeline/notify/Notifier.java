@@ -114,11 +114,18 @@ public final class Notifier {
         AmbiguousNames names = new AmbiguousNames(keys);
         scanReceivers(settings.receivers(), names, now);
         for (WorkloadKey key : keys) {
-            try {
-                scan(key, names.contains(key.name()), settings, now);
-            } catch (RuntimeException e) {
-                log.warn("cannot check for notifications workload=\"{}\" error=\"{}\"", key, ApiErrors.message(e));
-            }
+            tryScan(key, names.contains(key.name()), settings, now);
+        }
+        for (WorkloadKey job : observer.removedJobs(keys)) {
+            tryScan(job, keys.stream().anyMatch(key -> key.name().equals(job.name())), settings, now);
+        }
+    }
+
+    private void tryScan(WorkloadKey key, boolean isAmbiguous, NotificationConfig settings, long now) {
+        try {
+            scan(key, isAmbiguous, settings, now);
+        } catch (RuntimeException e) {
+            log.warn("cannot check for notifications workload=\"{}\" error=\"{}\"", key, ApiErrors.message(e));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
@@ -45,14 +46,16 @@ import java.util.function.Supplier;
 public final class WorkloadObserver {
     private final DesiredStates desired;
     private final InjectedWorkloads injected;
+    private final RemovedJobs removedJobs;
     private final RunStore store;
     private final RunReader runs;
     private final Function<WorkloadKey, WorkloadStatus> statuses;
 
-    public WorkloadObserver(DesiredStates desired, InjectedWorkloads injected, RunStore store,
+    public WorkloadObserver(DesiredStates desired, InjectedWorkloads injected, RemovedJobs removedJobs, RunStore store,
             Function<WorkloadKey, WorkloadStatus> statuses) {
         this.desired = desired;
         this.injected = injected;
+        this.removedJobs = removedJobs;
         this.store = store;
         this.runs = new RunReader(store);
         this.statuses = statuses;
@@ -66,8 +69,16 @@ public final class WorkloadObserver {
         Set<WorkloadKey> keys = new TreeSet<>();
         desired.unsortedKeys().forEach(keys::add);
         injected.keys().forEach(keys::add);
-        runs.retain(keys);
         return keys;
+    }
+
+    /** The jobs that have left the config file, whose last run may yet fail. {@code keys} are all other workloads. */
+    List<WorkloadKey> removedJobs(Set<WorkloadKey> keys) {
+        List<WorkloadKey> removed = removedJobs.keys().stream().filter(key -> !keys.contains(key)).toList();
+        Set<WorkloadKey> all = new HashSet<>(keys);
+        all.addAll(removed);
+        runs.retain(all);
+        return removed;
     }
 
     /** Tells by its name whether a workload is deleted, and not just missing from this leader's file or cache. */

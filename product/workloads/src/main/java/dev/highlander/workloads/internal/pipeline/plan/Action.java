@@ -34,6 +34,9 @@ public sealed interface Action {
      */
     record Stop(HasMetadata object, StopReason reason, Counters next) implements Action {}
 
+    /** Suspends the CronJob of a job that has left the config file, and marks it as removed. Its Jobs do not notice. */
+    record Retire(HasMetadata cron) implements Action {}
+
     /** Marks an object whose workload was deleted with {@code --cascade=orphan}. */
     record Orphan(HasMetadata object) implements Action {}
 

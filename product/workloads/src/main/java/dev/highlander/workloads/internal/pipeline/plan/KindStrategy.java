@@ -11,6 +11,11 @@ public interface KindStrategy {
     /** The plan for a workload whose desired state is present. */
     Plan plan(Snapshot snapshot);
 
+    /** For a workload that has left the config file: the plan while its work goes on; empty once its objects may go. */
+    default Optional<Plan> finish(Snapshot snapshot) {
+        return Optional.empty();
+    }
+
     /** The status, with a fault that only live reads could find. */
     WorkloadStatus status(Snapshot snapshot, Plan plan, Optional<Fault> fault);
 

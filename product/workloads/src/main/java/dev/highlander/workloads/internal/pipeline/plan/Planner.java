@@ -40,7 +40,7 @@ public final class Planner {
         return switch (snapshot.desired()) {
             case DesiredState.Present _ -> PausedPlan.of(snapshot, strategy.plan(snapshot));
             case DesiredState.Invalid invalid -> refuse(snapshot.scope(), objects, invalid.reason(), invalid.message());
-            case DesiredState.Absent(boolean evacuated) -> Removal.plan(snapshot, evacuated);
+            case DesiredState.Absent(boolean evacuated) -> Removal.plan(snapshot, evacuated, strategy);
         };
     }
 
@@ -49,7 +49,7 @@ public final class Planner {
         return Plan.of(Phase.Refused, reason, message).requeue(Plan.RESYNC).with(fence(scope, objects));
     }
 
-    static List<Action.Fence> fence(Scope scope, List<HasMetadata> objects) {
+    public static List<Action.Fence> fence(Scope scope, List<HasMetadata> objects) {
         return objects.stream()
                 .filter(object -> scope.ownsByLabel(object) && !object.isMarkedForDeletion()
                         && scope.hasOlderEpoch(object))

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.plan;
 
+import java.util.Optional;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
@@ -20,7 +21,7 @@ public final class Removal {
 
     private Removal() {}
 
-    static Plan plan(Snapshot snapshot, boolean evacuated) {
+    static Plan plan(Snapshot snapshot, boolean evacuated, KindStrategy strategy) {
         Scope scope = snapshot.scope();
         // A Job has no owner after a restore, so the garbage collector would leave it.
         List<HasMetadata> objects = Stream.concat(snapshot.observed().objects().stream(),
@@ -44,11 +45,20 @@ public final class Removal {
             return Plan.of(Phase.Stopping, Reason.Orphaning, "its pods are left running").with(orphans)
                     .requeue(Plan.SOON);
         }
-        return objects.stream().anyMatch(Removal::isOrphaned)
-                ? Planner.remove(scope,
-                        snapshot.observed().objects().stream().filter(object -> !isOrphaned(object)).toList(),
-                        List.of())
-                : Planner.remove(scope, objects, snapshot.observed().pods());
+        if (objects.stream().anyMatch(Removal::isOrphaned)) {
+            return Planner.remove(scope,
+                    snapshot.observed().objects().stream().filter(object -> !isOrphaned(object)).toList(), List.of());
+        }
+        Optional<Plan> finishing = hasLeftFile(snapshot) ? strategy.finish(snapshot) : Optional.empty();
+        return finishing.orElseGet(() -> Planner.remove(scope, objects, snapshot.observed().pods()));
+    }
+
+    /** Whether the main object was made for an entry of a config file, and this leader may write it. */
+    private static boolean hasLeftFile(Snapshot snapshot) {
+        HasMetadata main = snapshot.main().orElse(null);
+        return main != null && snapshot.resource().isEmpty() && new MarkedObject(main).fromFile()
+                && !main.isMarkedForDeletion() && snapshot.scope().ownsByLabel(main)
+                && !snapshot.scope().hasNewerEpoch(main);
     }
 
     public static boolean isOrphaned(HasMetadata object) {

@@ -33,6 +33,11 @@ public record ObjectStatus(Finding finding, Figures figures) {
 
     public WorkloadStatus status(Plan plan, Optional<Fault> fault, long generation, WorkloadStatus previous,
             Instant now) {
+        if (plan.is(Reason.Finishing)) {
+            // A run may take hours, and nothing is wrong meanwhile.
+            return new Finding(Phase.Stopping, Reason.Finishing.name(), plan.message(), finding.active(),
+                    finding.ready(), true, "", Optional.empty()).status(figures, generation, previous, now);
+        }
         Finding found = fault.filter(_ -> finding.phase() != Phase.Suspended).map(finding::with).orElse(finding);
         return plan.phase().map(phase -> phase == Phase.Stopping || phase == Phase.Replacing
                 ? new Finding(phase, plan.reason().name(), plan.message(), false, false, false, found.error(),
