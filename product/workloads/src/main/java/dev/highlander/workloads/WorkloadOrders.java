@@ -108,9 +108,7 @@ public final class WorkloadOrders {
     public String suspend(WorkloadKey key) {
         boolean already = isSuspended(declared(key));
         if (!already && desiredStates.entry(key).isPresent()) {
-            Overrides.Entry before = overrides.change(key,
-                    entry -> entry.suspended() ? entry : new Overrides.Entry(true, entry.restartedAt(), author));
-            already = before.suspended();
+            already = desiredStates.suspensions().suspend(key, author);
         } else if (!already) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.putObject("spec").put("suspend", true);
@@ -137,9 +135,7 @@ public final class WorkloadOrders {
                 throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
                         + " itself, which says `suspend: true`; remove that setting");
             }
-            Overrides.Entry before = overrides.change(key,
-                    entry -> new Overrides.Entry(false, entry.restartedAt(), ""));
-            suspended = before.suspended();
+            suspended = desiredStates.suspensions().resume(key);
         } else if (suspended) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.putObject("spec").putNull("suspend");

@@ -2,6 +2,7 @@ package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -225,6 +226,30 @@ class NotificationsTest {
         cluster.until("its CronJob is gone", () -> cluster.all(CronJob.class).isEmpty());
         tickUntil(() -> !events().isEmpty());
         assertThat(events()).containsExactly("backup RunFailed");
+    }
+
+    @Test
+    void aRenamedEntryStartsNothingBeforeItsSuspensionIsStoredAndIsReportedOnce() {
+        Workload renamed = Workloads.process("{name: b, image: app, args: [work]}");
+        cluster.configure(Workloads.process("{name: a, image: app, args: [work]}"));
+        cluster.standby().orders().suspend(new WorkloadKey(WorkloadKind.PROCESS, "default", "a"));
+        cluster.stopLeader();
+        cluster.configure(renamed);
+        cluster.failing = request -> request.method().equals("PUT") && request.rawPath().contains("interventions");
+        cluster.lead();
+        cluster.idle();
+        assertThat(cluster.kubelet.started("work")).isEmpty();
+        assertThat(cluster.leader().describeEdit(List.of(renamed.key()), List.of())).containsExactly(
+                "process default/b is still suspended, as process default/a was; `highlander resume default/b` ends that");
+
+        cluster.failing = _ -> false;
+        tickUntil(() -> !events().isEmpty() && isDrained());
+        cluster.stopLeader();
+        cluster.lead();
+        assertThat(isDrained()).isTrue();
+        assertThat(events()).containsExactly("b StillSuspended");
+        cluster.leader().orders().resume(renamed.key());
+        started(1);
     }
 
     private void inject(String yaml) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal;
 
+import java.util.Set;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.RecordedRun;
@@ -21,7 +22,7 @@ public final class EditNotes {
         this.context = context;
     }
 
-    /** One line for each run that goes on, and for each of these workloads that waits. */
+    /** One line for each run that goes on, and for each of these workloads that waits or is still suspended. */
     public List<String> of(List<WorkloadKey> added, List<WorkloadKey> changed) {
         List<String> lines = new ArrayList<>();
         for (WorkloadKey job : context.removedJobs.finishing()) {
@@ -33,6 +34,9 @@ public final class EditNotes {
         }
         added.forEach(key -> addWait(key, lines));
         changed.forEach(key -> addWait(key, lines));
+        List<WorkloadKey> both = new ArrayList<>(added);
+        both.addAll(changed);
+        lines.addAll(context.desired.suspensions().describe(both, Set.copyOf(added)));
         return lines;
     }
 

@@ -260,6 +260,9 @@ public final class LeaderTerm implements AutoCloseable {
 
     /** A key that is not declared may be that of an injected object, even if no cache shows one. */
     private Optional<Duration> reconcileBoth(WorkloadKey key) {
+        if (!context.desired.suspensions().save()) {
+            queue.enqueueAfter(key, Plan.RESYNC);
+        }
         Optional<Duration> own = context.isOwn(key) || context.injected.get(key).isEmpty()
                 ? parts.declared().reconcile(key)
                 : Optional.empty();

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.desired;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Origin;
@@ -48,6 +49,7 @@ public final class DesiredStates {
     private final InformerCache cache;
     private final ReferencedResources references;
     private final Overrides overrides;
+    private final Suspensions suspensions;
     private final InstantSource clock;
     private final Map<WorkloadKey, Instant> configuredAt = new ConcurrentHashMap<>();
     private volatile Map<WorkloadKey, Workload> configured = Map.of();
@@ -62,6 +64,8 @@ public final class DesiredStates {
     private volatile Map<WorkloadKey, Instant> savedAt = Map.of();
     private volatile ZoneId defaultZone = ZoneId.systemDefault();
     private volatile boolean evacuated;
+    /** Odd while an edit has reached only one of {@link #configured} and {@link #suspensions}. */
+    private final AtomicLong edits = new AtomicLong();
     /** Whether objects from a config file are removed when this file has no entry for them. */
     private volatile boolean prune = true;
 
@@ -81,6 +85,7 @@ public final class DesiredStates {
         this.possiblyMissed = memory.newMap();
         this.cache = cache;
         this.references = references;
+        this.suspensions = new Suspensions(overrides, clock, this::configuredAt);
     }
 
     /** Replaces the entries of the config file. Returns the old and the new keys. */
@@ -100,7 +105,10 @@ public final class DesiredStates {
         Set<WorkloadKey> concerned = new TreeSet<>(configured.keySet());
         concerned.addAll(next.keySet());
         configuredAt.keySet().retainAll(next.keySet());
+        edits.incrementAndGet();
         configured = Collections.unmodifiableMap(next);
+        suspensions.configure(configured);
+        edits.incrementAndGet();
         referrers = Map.copyOf(refer);
         references.follow(refer.keySet());
         return concerned;
@@ -153,6 +161,11 @@ public final class DesiredStates {
 
     public void pruneFileWorkloads(boolean allowed) {
         prune = allowed;
+        suspensions.complete(allowed);
+    }
+
+    public Suspensions suspensions() {
+        return suspensions;
     }
 
     /** Whether something of a config file is there that this controller must neither run nor remove. */
@@ -218,14 +231,26 @@ public final class DesiredStates {
         if (evacuated) {
             return new DesiredState.Absent(true);
         }
+        long before = edits.get();
+        DesiredState desired = withOverrides(key);
+        if (before % 2 == 0 && before == edits.get()) {
+            return desired;
+        }
+        // An entry of one file must not be combined with the suspensions of another, which may have passed its own on.
+        synchronized (this) {
+            return withOverrides(key);
+        }
+    }
+
+    private DesiredState withOverrides(WorkloadKey key) {
         DesiredState declared = declared(key);
-        return entry(key).isPresent() ? overrides.applyTo(key, declared) : declared;
+        return entry(key).isPresent() ? overrides.applyTo(key, declared, suspensions.data()) : declared;
     }
 
     /** Who has suspended a workload by an order; empty if it is not suspended, or if that is unknown. */
     public String suspendedBy(WorkloadKey key) {
         if (entry(key).isPresent()) {
-            return overrides.entry(key).suspendedBy();
+            return Overrides.entryOf(suspensions.data(), key).suspendedBy();
         }
         return resource(key).map(Authors::ofSuspension).orElse("");
     }

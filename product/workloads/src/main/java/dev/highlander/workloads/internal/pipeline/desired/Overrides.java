@@ -150,15 +150,15 @@ public final class Overrides {
         return client.configMaps().inNamespace(namespace).withName(name).get();
     }
 
-    private Map<String, String> cached() {
+    Map<String, String> cached() {
         return entries(informer.get(namespace + "/" + name));
     }
 
-    /** The declared state with its override. */
+    /** The declared state with its override in {@code data}. */
     // Comparing by value would cost as much as applying the override again.
     @SuppressWarnings("ReferenceEquality")
-    public DesiredState applyTo(WorkloadKey key, DesiredState declared) {
-        String text = cached().get(dataKey(key));
+    DesiredState applyTo(WorkloadKey key, DesiredState declared, Map<String, String> data) {
+        String text = data.get(dataKey(key));
         if (text == null || !(declared instanceof DesiredState.Present(Workload workload))) {
             applied.remove(key);
             return declared;
@@ -182,29 +182,25 @@ public final class Overrides {
                 entry.restartedAt().isEmpty() ? Map.of() : Map.of(RESTARTED_AT, entry.restartedAt()))));
     }
 
-    /** The override of a workload, from the cache. */
-    public Entry entry(WorkloadKey key) {
-        return entryOf(cached(), key);
-    }
-
     /** Updates the override of a workload, and returns the previous one. */
     public Entry change(WorkloadKey key, UnaryOperator<Entry> next) {
-        return entryOf(update(data -> {
-            Entry after = next.apply(entryOf(data, key));
-            if (after.equals(Entry.NONE)) {
-                data.remove(dataKey(key));
-            } else {
-                data.put(dataKey(key), write(after));
-            }
-        }), key);
+        return entryOf(update(data -> put(data, key, next.apply(entryOf(data, key)))), key);
     }
 
-    private static Entry entryOf(Map<String, String> data, WorkloadKey key) {
+    static void put(Map<String, String> data, WorkloadKey key, Entry entry) {
+        if (entry.equals(Entry.NONE)) {
+            data.remove(dataKey(key));
+        } else {
+            data.put(dataKey(key), write(entry));
+        }
+    }
+
+    static Entry entryOf(Map<String, String> data, WorkloadKey key) {
         return Optional.ofNullable(data.get(dataKey(key))).flatMap(Overrides::read).orElse(Entry.NONE);
     }
 
     /** Applies {@code edit} to the entries as the API server has them, and returns them as they were before. */
-    private Map<String, String> update(Consumer<Map<String, String>> edit) {
+    Map<String, String> update(Consumer<Map<String, String>> edit) {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             ConfigMap seen = stored();
             Map<String, String> data = new TreeMap<>(entries(seen));
@@ -243,7 +239,7 @@ public final class Overrides {
     }
 
     /** Kinds and namespaces have no dots. */
-    private static String dataKey(WorkloadKey key) {
+    static String dataKey(WorkloadKey key) {
         return key.kind().type() + "." + key.namespace() + "." + key.name();
     }
 
@@ -255,7 +251,7 @@ public final class Overrides {
         return entry.startsWith(PAUSE_PREFIX) ? keyOf(entry.substring(PAUSE_PREFIX.length())) : Optional.empty();
     }
 
-    private static Optional<WorkloadKey> keyOf(String entry) {
+    static Optional<WorkloadKey> keyOf(String entry) {
         String[] parts = entry.split("\\.", 3);
         return parts.length < 3
                 ? Optional.empty()

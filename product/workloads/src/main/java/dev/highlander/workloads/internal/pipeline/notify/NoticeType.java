@@ -11,7 +11,7 @@ enum NoticeType {
     ServerUnreachable("server unreachable"),
     DatabaseUnavailable("database unavailable"), ClockSkew("clocks differ"), ConfigMismatch("config files differ"),
     RunOutput("printed output"),
-    AmbiguousName("ambiguous workload name");
+    AmbiguousName("ambiguous workload name"), StillSuspended("still suspended");
 
     final String label;
 

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.pipeline.notify;
 
+import java.util.function.Predicate;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.NotificationConfig;
@@ -38,6 +39,8 @@ public final class Notifier {
     /** After this much of a scan, notices go without output rather than wait for more nodes. */
     private static final long LOG_SECONDS = 3;
     private static final int MAX_MISROUTED = 10;
+    /** Before a workload's name, the mark of its kept suspension. */
+    private static final String STILL_SUSPENDED = NoticeType.StillSuspended + ":";
 
     private final WorkloadObserver observer;
     private final StateStore store;
@@ -107,8 +110,9 @@ public final class Notifier {
     private void scan(NotificationConfig settings, long now) {
         Set<WorkloadKey> keys = observer.keys();
         List<String> ofReceivers = settings.receivers().stream().map(Notifier::markName).toList();
-        marks.keySet().removeIf(
-                observer.deleted(keys).and(name -> !ServerProblem.isMarkName(name) && !ofReceivers.contains(name)));
+        Predicate<String> deleted = observer.deleted(keys);
+        marks.keySet().removeIf(name -> deleted.test(name.replace(STILL_SUSPENDED, ""))
+                && !ServerProblem.isMarkName(name) && !ofReceivers.contains(name));
         misrouted.clear();
         unmatched = Routing.unmatched(settings.receivers(), keys);
         AmbiguousNames names = new AmbiguousNames(keys);
@@ -145,6 +149,20 @@ public final class Notifier {
         NoticeRules.Result result = NoticeRules.apply(mark, seen, settings.unhealthyAfter(), enabledAt, now);
         enqueue(name, result, receivers, now);
         dispatcher.enqueue(AmbiguousNames.restrict(result), restricted, now);
+        scanSuspension(key, routing.receivers(key), now);
+    }
+
+    private void scanSuspension(WorkloadKey key, List<Receiver> receivers, long now) {
+        String name = STILL_SUSPENDED + WorkloadObserver.name(key);
+        Notice kept = observer.keptSuspension(key);
+        if (kept == null) {
+            marks.remove(name);
+            return;
+        }
+        WorkloadMark mark = WorkloadMark.ofEventAt(kept.time());
+        if (!mark.equals(marks.get(name))) {
+            enqueue(name, new NoticeRules.Result(mark, List.of(kept), List.of()), receivers, now);
+        }
     }
 
     /** Reports an ambiguous name to the receiver that lists it, and to the default receivers. */

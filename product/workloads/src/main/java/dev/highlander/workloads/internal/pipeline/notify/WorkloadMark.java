@@ -22,6 +22,11 @@ record WorkloadMark(List<Notice> open, long reported, Observation.Health health,
     static final WorkloadMark NONE = new WorkloadMark(List.of(), 0, Observation.Health.HEALTHY, 0,
             new RunCursor(0, List.of()), 0, 0, List.of(), 0, 0, OutputThrottle.NONE);
 
+    /** The mark of something that is reported once, and has no end. */
+    static WorkloadMark ofEventAt(long time) {
+        return new WorkloadMark(List.of(), time, NONE.health, 0, NONE.runs, 0, 0, List.of(), 0, 0, NONE.output);
+    }
+
     /** Runs can end in any order. Those that started before {@code start} are handled, and of the others those in {@code ended}. */
     record RunCursor(long start, List<String> ended) {
         boolean isNew(RecordedRun run) {

@@ -2,6 +2,8 @@ package dev.highlander.workloads.internal.pipeline.notify;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.workloads.internal.pipeline.desired.Suspensions;
+import org.jspecify.annotations.Nullable;
 import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
@@ -89,6 +91,15 @@ public final class WorkloadObserver {
         injected.keys().forEach(key -> known.add(name(key)));
         store.cache().recorded().forEach(key -> known.add(name(key)));
         return name -> complete && !known.contains(name);
+    }
+
+    /** Null unless the workload's entry has come back or been renamed, and has kept a suspension. */
+    @Nullable
+    Notice keptSuspension(WorkloadKey key) {
+        Suspensions.Kept kept = desired.suspensions().kept(key).orElse(null);
+        return kept == null
+                ? null
+                : Notice.of(NoticeType.StillSuspended, name(key), kept.since().getEpochSecond(), kept.message(), "");
     }
 
     String annotation(WorkloadKey key) {
