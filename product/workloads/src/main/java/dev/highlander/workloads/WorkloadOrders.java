@@ -486,6 +486,9 @@ public final class WorkloadOrders {
 
     private String explainUndeclared(WorkloadKey key) {
         Optional<WorkloadReport> report = injected.of(key);
+        if (report.isEmpty() && key.kind() == WorkloadKind.CRON_JOB && records.record(key).isPresent()) {
+            return key + " has been removed; put it back into the config file first";
+        }
         if (report.isEmpty()) {
             return "nobody wants " + key;
         }

@@ -46,10 +46,15 @@ class RemovedJobsTest {
 
         cluster.stopLeader();
         cluster.pass(MINUTE.multipliedBy(2));
+        // As a server with a shared store starts: the saved workloads come later.
+        cluster.configure();
+        cluster.standby().pruneFileWorkloads(false);
+        cluster.configure(renamed, worker, twin);
+        cluster.leader().pruneFileWorkloads(true);
         cluster.lead();
         cluster.idle();
         assertThat(cluster.kubelet.running("backup")).hasSize(1).isEqualTo(cluster.kubelet.started("backup"));
-        assertThat(cluster.kubelet.started("other")).isEmpty();
+        assertThat(cluster.reason("new")).isEqualTo("Moving");
         assertThat(cluster.leader().stoppingReports()).singleElement().matches(report -> report.status().healthy());
 
         cluster.kubelet.exit(run, 0);
@@ -143,6 +148,6 @@ class RemovedJobsTest {
     }
 
     private static Workload copy(int number) {
-        return Workloads.copies("{name: queue, copies: 2, image: app, args: [q%d]}".formatted(number)).get(number - 1);
+        return Workloads.copies("{name: queue, copies: 2, image: app, args: [q%s]}".formatted(number)).get(number - 1);
     }
 }

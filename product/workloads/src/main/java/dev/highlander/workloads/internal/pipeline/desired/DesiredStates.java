@@ -164,6 +164,10 @@ public final class DesiredStates {
         suspensions.complete(allowed);
     }
 
+    boolean prunesFileWorkloads() {
+        return prune;
+    }
+
     public Suspensions suspensions() {
         return suspensions;
     }

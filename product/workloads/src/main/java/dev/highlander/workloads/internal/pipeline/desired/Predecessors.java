@@ -67,7 +67,8 @@ public final class Predecessors {
         Map<WorkloadKey, String> before = new HashMap<>();
         desiredStates.configuredKeys().forEach(key -> before.put(key, program(key)));
         Set<WorkloadKey> concerned = desiredStates.configure(workloads);
-        long first = edit;
+        // A server that starts has only a part of the workloads at first, so the saved ones belong to its first edit.
+        long first = desiredStates.prunesFileWorkloads() ? edit : FIRST_EDIT;
         for (Map.Entry<WorkloadKey, String> old : before.entrySet()) {
             WorkloadKey key = old.getKey();
             if (!desiredStates.configuredKeys().contains(key)) {
