@@ -108,9 +108,7 @@ public final class WorkloadOrders {
     public String suspend(WorkloadKey key) {
         boolean already = isSuspended(declared(key));
         if (!already && desiredStates.entry(key).isPresent()) {
-            Overrides.Entry before = overrides.change(key,
-                    entry -> entry.suspended() ? entry : new Overrides.Entry(true, entry.restartedAt(), author));
-            already = before.suspended();
+            already = desiredStates.suspensions().suspend(key, author);
         } else if (!already) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.putObject("spec").put("suspend", true);
@@ -137,9 +135,7 @@ public final class WorkloadOrders {
                 throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
                         + " itself, which says `suspend: true`; remove that setting");
             }
-            Overrides.Entry before = overrides.change(key,
-                    entry -> new Overrides.Entry(false, entry.restartedAt(), ""));
-            suspended = before.suspended();
+            suspended = desiredStates.suspensions().resume(key);
         } else if (suspended) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
             patch.putObject("spec").putNull("suspend");
@@ -300,7 +296,7 @@ public final class WorkloadOrders {
                             + key.name() + "`");
         }
         List<Run> active = new ArrayList<>();
-        for (Run run : readRuns(key, records.history(key)).runs()) {
+        for (Run run : runsToStop(key)) {
             RecordedRun recorded = run.recorded();
             if (!recorded.result().hasEnded() && (name.isEmpty() || recorded.name().equals(name.get()))) {
                 active.add(run);
@@ -454,6 +450,15 @@ public final class WorkloadOrders {
                         + "` shows what it waits for");
     }
 
+    /** A job that has left the config file may still have a run. */
+    private List<Run> runsToStop(WorkloadKey key) {
+        if (desiredStates.declared(key) instanceof DesiredState.Absent && injected.of(key).isEmpty()) {
+            Scope scope = snapshots.scope(key, OptionalLong.empty());
+            return new ApiReader(client).list(Job.class, scope).stream().map(Run::new).toList();
+        }
+        return readRuns(key, records.history(key)).runs();
+    }
+
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
     private CronState readRuns(WorkloadKey key, RunHistory history) {
         if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
@@ -481,6 +486,9 @@ public final class WorkloadOrders {
 
     private String explainUndeclared(WorkloadKey key) {
         Optional<WorkloadReport> report = injected.of(key);
+        if (report.isEmpty() && key.kind() == WorkloadKind.CRON_JOB && records.record(key).isPresent()) {
+            return key + " has been removed; put it back into the config file first";
+        }
         if (report.isEmpty()) {
             return "nobody wants " + key;
         }
