@@ -21,7 +21,6 @@ workloads:
     - name: singleton-processor
       image: busybox:1.36
       script:
-        strict: true
         commands:
           - while true; do echo processing; sleep 60; done
       resources:

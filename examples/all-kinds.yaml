@@ -11,7 +11,6 @@ workloads:
     - name: heartbeat
       image: busybox:1.36
       script:
-        strict: true
         commands: ["while true; do date '+%T beat'; sleep 5; done"]
       maxRestarts: -1              # after a failure it is brought back, however often
       nodeLossPolicy: wait         # if its node is silent, nobody can know whether it still runs: see docs/controller/workloads.md
@@ -22,7 +21,6 @@ workloads:
       image: busybox:1.36
       schedule: "* * * * *"
       script:
-        strict: true
         commands: ["date '+%T tidying up'", "sleep 5"]
 
   services:                        # a Deployment and a Service in front of it
@@ -30,7 +28,6 @@ workloads:
       image: python:3.13-alpine
       replicas: 1                  # one, also while it is updated
       script:
-        strict: true
         commands: ["mkdir -p /tmp/board && cd /tmp/board", "date '+up since %T' > index.html", "exec python3 -m http.server 8099"]
       ports:
         - {name: http, containerPort: 8099, servicePort: 80}
@@ -43,7 +40,6 @@ workloads:
       image: busybox:1.36
       replicas: 1
       script:
-        strict: true
         commands: ["date '+%F %T began' >> /var/diary/entries", "cat /var/diary/entries", "while true; do sleep 5; done"]
       persistentVolumes:
         - {name: pages, mountPath: /var/diary, size: 10Mi}

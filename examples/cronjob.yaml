@@ -14,7 +14,6 @@ spec:
   schedule: "* * * * *"          # each minute
   timeZone: Europe/Berlin        # the controller's if left out
   script:
-    strict: true
     commands:
       - date '+%T tidying up'
       - sleep 5

@@ -13,6 +13,5 @@ spec:
     leaseDuration: 15s
     standbys: 1
   script:
-    strict: true
     commands:
       - while true; do echo "$HOSTNAME works with epoch $HIGHLANDER_EPOCH"; sleep 2; done

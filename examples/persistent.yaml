@@ -12,7 +12,6 @@ spec:
   image: busybox:1.36
   replicas: 1
   script:
-    strict: true
     commands:
       - date '+%F %T began' >> /var/diary/entries
       - cat /var/diary/entries

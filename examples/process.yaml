@@ -13,7 +13,6 @@ metadata:
 spec:
   image: busybox:1.36            # the process runtime runs commands of this machine; elsewhere the image is pulled
   script:
-    strict: true
     commands:
       - echo "ticking every $EVERY seconds"
       - while true; do date '+%T tick'; sleep "$EVERY"; done

@@ -11,7 +11,6 @@ workloads:
     - name: heartbeat
       image: busybox:1.36
       script:
-        strict: true
         commands:
           - echo "the heart begins to beat on $(uname -n)"
           - while true; do date '+%T beat'; sleep 5; done
@@ -22,7 +21,6 @@ workloads:
     - name: now-and-then
       image: busybox:1.36
       script:
-        strict: true
         commands:
           - n=$(( $(date +%s) % 120 + 180 ))
           - echo "working for $n seconds"
@@ -38,6 +36,5 @@ workloads:
       image: busybox:1.36
       schedule: "* * * * *"
       script:
-        strict: true
         commands:
           - df -h /

@@ -10,7 +10,6 @@ workloads:
     # Runs for ever. Kill it, or edit it here: it is replaced, and never runs twice.
     - name: heartbeat
       script:
-        strict: true
         commands:
           - echo "the heart begins to beat on $(uname -n)"
           - while true; do date '+%T beat'; sleep 5; done
@@ -20,7 +19,6 @@ workloads:
     # Works for three to five minutes, then fails, and is started again.
     - name: now-and-then
       script:
-        strict: true
         commands:
           - n=$(( $(date +%s) % 120 + 180 ))
           - echo "working for $n seconds"
@@ -34,6 +32,5 @@ workloads:
     - name: disk-report
       schedule: "* * * * *"
       script:
-        strict: true
         commands:
           - df -h /

@@ -15,7 +15,6 @@ spec:
   image: python:3.13-alpine
   replicas: 1
   script:
-    strict: true
     commands:
       - mkdir -p /tmp/board && cd /tmp/board
       - date '+up since %T' > index.html

@@ -26,6 +26,5 @@ spec:
             - {name: shared, mountPath: /var/shared}
   # Short fields are merged over the main container.
   script:
-    strict: true
     commands:
       - while true; do echo "$(cat /var/shared/greeting) from $NODE"; sleep 5; done

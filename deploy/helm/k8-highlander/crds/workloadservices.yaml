@@ -68,8 +68,8 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                      description: Shell commands, run in order by one shell under `set -e`. Without `strict`, a failure before
-                        `&&` or a pipe does not end the script.
+                      description: Shell commands, run in order by one shell. The first failure ends the script, also before
+                        `&&` or a pipe.
                     shell:
                       type: string
                       maxLength: 65536
@@ -78,8 +78,8 @@ spec:
                       default: /bin/sh
                     strict:
                       type: boolean
-                      description: If true, the script fails at the first entry that fails, also inside a pipe, and each entry
-                        must be a complete command. False only turns off the warnings about hidden failures.
+                      description: False leaves only `set -e`, which ignores a failure before `&&` or a pipe, and in the background.
+                        True also ends the script at an entry whose test is false.
                   description: What the main container runs, as shell commands.
                 command:
                   type: array

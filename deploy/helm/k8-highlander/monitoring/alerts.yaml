@@ -179,7 +179,7 @@ groups:
           max without (instance, pod, node, reason) ((
           label_replace(k8_highlander_workload_unhealthy{reason="RestartLimitReached"}, "error_type", "restart-limit", "", "")
           or label_replace(
-          k8_highlander_workload_unhealthy{reason=~"InvalidSpec|NameClash|ReferenceMissing|NotConfigured|InterventionUnreadable|ReplacementRejected"}
+          k8_highlander_workload_unhealthy{reason=~"InvalidSpec|NameClash|ReferenceMissing|NoServerChosen|NotConfigured|InterventionUnreadable|ReplacementRejected"}
           or k8_highlander_workload_unhealthy{reason=~"CreateFailed|WriteFailed|GuardUnavailable|ImageUnreadable|ReconcileError"}
           and on (job, tenant, type, namespace, name)
           (workload:k8_highlander_workload_errors:increase1m{error_type="refused"} > 0 or ALERTS{alertname="HighlanderWorkloadGivenUp", alertstate="firing"}),

@@ -155,6 +155,10 @@ class TwoTeamsTest {
         assertThat(review("red", null, YEARLY + ", later: field")).startsWith("allowed").contains("unknown field");
         assertThat(review("red", null, YEARLY + ", template: {spec: {hostNetwork: true}}")).startsWith("allowed")
                 .contains("PodSecurity");
+        String ignored = YEARLY + ", backoffLimit: 0, retryDelay: 1m";
+        assertThat(review("red", YEARLY, ignored)).startsWith("rejected").contains("spec.retryDelay");
+        assertThat(review("red", ignored, ignored + ", timeZone: UTC")).startsWith("allowed")
+                .contains("spec.retryDelay");
         assertThat(review("kube-public", null, YEARLY)).startsWith("allowed").contains("forbidden");
     }
 

@@ -173,6 +173,14 @@ class CommandsTest {
         assertThat(err.toString()).contains("spec.scrpit: unknown field");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"workloads: {processes: [{name: a, command: [echo, $$]}]}",
+        "{apiVersion: highlander.plexobject.io/v1, kind: WorkloadProcess, metadata: {name: a}, spec: {command: [echo, $$]}}"})
+    void validateRejectsWhatAStartWouldRefuse(String text, @TempDir Path folder) throws Exception {
+        assertThat(run("validate", Files.writeString(folder.resolve("a.yaml"), text).toString())).isEqualTo(2);
+        assertThat(err.toString()).contains("command[1]: found `$$`", "a correction can run it again");
+    }
+
     @Test
     void bashCompletesCommandsAndOptions(@TempDir Path folder) throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "bash is not installed");

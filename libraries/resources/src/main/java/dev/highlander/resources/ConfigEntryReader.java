@@ -4,6 +4,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.internal.Copies;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
 import java.util.ArrayList;
@@ -35,7 +36,23 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
         if (!(entry instanceof Value.Mapping mapping)) {
             return readSpec(entry, defaultNamespace);
         }
-        Value.Mapping fields = dropUnusedReplicas(mapping);
+        if (kind != WorkloadKind.PROCESS && kind != WorkloadKind.CRON_JOB) {
+            return readFields(mapping);
+        }
+        // The Go controller accepts `replicas` for every kind, so 1 is valid here too.
+        List<Workload> workloads = readFields(select(mapping, name -> !name.equals("replicas")));
+        Value replicas = mapping.member("replicas").orElse(null);
+        if (replicas == null || replicas.describe().equals("1")) {
+            return workloads;
+        }
+        Refusal refusal = new Refusal("replicas", replicas.describe(),
+                "but this kind runs exactly once; remove it. To stop the workload, write `suspend: true`"
+                        + (kind == WorkloadKind.PROCESS ? "; to run several, write `copies`" : ""));
+        problems.add(refusal.toProblem(kind, replicas.at(), path));
+        return workloads.stream().map(refusal::applyTo).toList();
+    }
+
+    private List<Workload> readFields(Value.Mapping fields) {
         if (fields.member(REFERENCE).isEmpty()) {
             return readSpec(select(fields, name -> !name.equals(REFERENCE)), defaultNamespace);
         }
@@ -44,20 +61,6 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
             return List.of();
         }
         return readReference(fields).stream().toList();
-    }
-
-    /** The Go controller accepts {@code replicas} for every kind, and ignores it for processes and cron jobs. */
-    private Value.Mapping dropUnusedReplicas(Value.Mapping entry) {
-        if (kind != WorkloadKind.PROCESS && kind != WorkloadKind.CRON_JOB) {
-            return entry;
-        }
-        Value replicas = entry.member("replicas").orElse(null);
-        if (replicas != null && !replicas.describe().equals("1")) {
-            problems.add(Problem.warning(replicas.at(), path + ".replicas",
-                    "is ignored: this kind runs exactly once; to stop it, write `suspend: true`"
-                            + (kind == WorkloadKind.PROCESS ? "; to run several, write `copies`" : "")));
-        }
-        return select(entry, name -> !name.equals("replicas"));
     }
 
     private List<Workload> readSpec(Value entry, String namespace) {

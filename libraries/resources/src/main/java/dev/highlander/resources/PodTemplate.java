@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * The fields that all kinds of workload share, most of which describe its pods.
  *
  * @param image empty if {@code template} supplies it, and for a host program
- * @param script overrides {@code command} and {@code args}
+ * @param script instead of {@code command} and {@code args}
  * @param env overrides {@code envFrom}
  * @param restartPolicy its default depends on the kind
  * @param suspend whether the workload is stopped; its stored data is kept

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
  * @param shell the interpreter, which must understand {@code -c} and {@code set -e}
  */
 public record Script(
-        @Field(doc = "Shell commands, run in order by one shell under `set -e`. Without `strict`, a failure before `&&` or a pipe does not end the script.", presence = Field.Presence.REQUIRED, format = Format.FILLED, max = 1000) List<String> commands,
+        @Field(doc = "Shell commands, run in order by one shell. The first failure ends the script, also before `&&` or a pipe.", presence = Field.Presence.REQUIRED, format = Format.FILLED, max = 1000) List<String> commands,
         @Field(doc = "The shell that runs them.", byDefault = "/bin/sh", format = Format.FILLED) String shell,
-        @Field(doc = "If true, the script fails at the first entry that fails, also inside a pipe, and each entry must be a complete command. False only turns off the warnings about hidden failures.") Optional<Boolean> strict) {
+        @Field(doc = "False leaves only `set -e`, which ignores a failure before `&&` or a pipe, and in the background. True also ends the script at an entry whose test is false.") Optional<Boolean> strict) {
 
     private static final String OR_REFUSE = "else echo \"highlander: $0 has no pipefail, which a strict script with a pipe needs; set script.shell to /bin/bash\" >&2; exit 2; ";
     /** The status is tested in a command of its own, because {@code ||} after the group would turn {@code set -e} off inside it. */
@@ -33,8 +33,8 @@ public record Script(
     }
 
     /**
-     * Returns the container's arguments: the whole script as one, with {@code set -e} so that it ends at the first
-     * failure.
+     * Returns the container's arguments: the whole script as one, with {@code set -e}. A fingerprint is taken of these. The
+     * controller adds checks where {@code set -e} would miss a failure.
      */
     public List<String> args() {
         String text = String.join("\n", commands) + "\n";

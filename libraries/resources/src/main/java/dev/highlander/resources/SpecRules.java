@@ -46,7 +46,6 @@ final class SpecRules {
         HostProgramRules.check(spec, this::refuse);
         new ProbeRules(this::refuse).check(template);
         checkPodTemplate(template);
-        checkCommand(template);
         checkLabels(template);
         template.template().map(PodTemplateSpec::getMetadata).ifPresent(pod -> checkPodLabels(pod.getLabels(), name));
         checkAmounts(template.resources(), "resources");
@@ -77,7 +76,7 @@ final class SpecRules {
             case CronJobSpec cron -> checkRuns(cron);
         }
         if (fine) {
-            SpecWarnings.of(spec, field -> value.member(field).isPresent()).forEach(warning -> problems
+            SpecWarnings.of(spec).forEach(warning -> problems
                     .add(Problem.warning(at(warning.field()), path + "." + warning.field(), warning.message())));
         }
         return fine;
@@ -140,13 +139,6 @@ final class SpecRules {
             if (container.getPorts().stream().anyMatch(port -> port.getContainerPort() == null)) {
                 refuse(here + ".ports", "a port without a number", "expected `containerPort` in each port");
             }
-        }
-    }
-
-    private void checkCommand(PodTemplate template) {
-        if (template.script().isPresent() && !(template.command().isEmpty() && template.args().isEmpty())) {
-            problems.add(Problem.warning(at("script"), path + ".script",
-                    "the script is run; `command` and `args` are ignored"));
         }
     }
 
@@ -303,21 +295,9 @@ final class SpecRules {
     }
 
     private void checkRestartPolicy(WorkloadSpec spec) {
-        Optional<RestartPolicy> policy = spec.template().effectiveRestartPolicy();
-        switch (spec) {
-            case ProcessSpec ignored -> {
-            }
-            case CronJobSpec ignored -> {
-                if (policy.equals(Optional.of(RestartPolicy.Always))) {
-                    refuse("restartPolicy", "Always", "expected OnFailure or Never, which are what a job can have");
-                }
-            }
-            default -> {
-                if (policy.isPresent() && policy.get() != RestartPolicy.Always) {
-                    problems.add(Problem.warning(at("restartPolicy"), path + ".restartPolicy",
-                            "pods of a service are always restarted; `" + policy.get() + "` is ignored"));
-                }
-            }
+        if (spec instanceof CronJobSpec
+                && spec.template().effectiveRestartPolicy().equals(Optional.of(RestartPolicy.Always))) {
+            refuse("restartPolicy", "Always", "expected OnFailure or Never, which are what a job can have");
         }
     }
 
@@ -333,7 +313,7 @@ final class SpecRules {
     }
 
     /** Where the first field of a path is written. */
-    private Location at(String field) {
+    Location at(String field) {
         String first = field.replaceFirst("[.\\[].*", "");
         Value.Member member = value instanceof Value.Mapping mapping ? mapping.members().get(first) : null;
         return member == null ? value.at() : member.value().at();

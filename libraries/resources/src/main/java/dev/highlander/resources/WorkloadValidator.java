@@ -3,6 +3,8 @@ package dev.highlander.resources;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.Refusal;
+import dev.highlander.resources.internal.RefusalRules;
 import java.util.Optional;
 
 /**
@@ -12,15 +14,23 @@ import java.util.Optional;
  * @param path the field path of {@code source}
  */
 record WorkloadValidator(Value source, String path, Problems problems) {
-    /** Returns the workload with its defaults; empty if its name or its spec is invalid. */
+    /** Returns the workload with its defaults; empty if its name or its spec is invalid. It may have a {@link Refusal}. */
     Optional<Workload> validate(WorkloadKey key, Origin origin, WorkloadSpec spec) {
         boolean nameIsValid = checkName(key);
         WorkloadSpec effective = HostProgramRules.withDefaults(spec, source, origin);
-        boolean specIsValid = new SpecRules(source, path, problems).check(key.name(), effective);
+        SpecRules rules = new SpecRules(source, path, problems);
+        boolean specIsValid = rules.check(key.name(), effective);
         if (!nameIsValid || !specIsValid) {
             return Optional.empty();
         }
-        return Optional.of(Workload.of(key, origin, effective));
+        Workload workload = Workload.of(key, origin, effective);
+        // In a custom resource the API server has filled in the default.
+        boolean limitIsWritten = origin instanceof Origin.ConfigFile && source.member("maxRestarts").isPresent();
+        for (Refusal refusal : RefusalRules.of(effective, limitIsWritten)) {
+            problems.add(refusal.toProblem(key.kind(), rules.at(refusal.field()), path));
+            workload = refusal.applyTo(workload);
+        }
+        return Optional.of(workload);
     }
 
     boolean checkName(WorkloadKey key) {

@@ -1,11 +1,13 @@
 package dev.highlander.app;
 
 import dev.highlander.controlplane.apiserver.http.pki.internal.HostName;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.resources.internal.config.IncludeSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +46,20 @@ public final class Configuration {
     /** The file in one of the default places, if there is one. */
     public static Optional<Path> locate() {
         return new ConfigSources(Optional.empty(), System.getenv(), Map.of(), "").locate();
+    }
+
+    /**
+     * Rejects an edit with a workload that a start would refuse.
+     *
+     * @throws UserError with a line for each such problem
+     */
+    public static void rejectRefused(String subject, List<Workload> workloads, List<Problem> problems) {
+        // The list of problems has a limit.
+        if (problems.stream().anyMatch(problem -> problem.severity() == Problem.Severity.WORKLOAD_ERROR)
+                || workloads.stream().anyMatch(workload -> !Refusal.of(workload).isEmpty())) {
+            throw error(subject,
+                    problems.stream().filter(problem -> problem.severity() != Problem.Severity.WARNING).toList());
+        }
     }
 
     /** A line for each problem, under a heading if there are several. */

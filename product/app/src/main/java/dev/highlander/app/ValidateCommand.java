@@ -84,6 +84,7 @@ final class ValidateCommand implements Runnable {
             LoadedConfig loaded = with == null
                     ? loadAlone(installed)
                     : loadWith(with, String.valueOf(installed.getFileName()));
+            Configuration.rejectRefused("the configuration", loaded.config().workloads(), loaded.warnings());
             loaded.warnings().forEach(spec.commandLine().getErr()::println);
             limits.warnings(loaded.config().workloads()).forEach(spec.commandLine().getErr()::println);
             loaded.truncation().map(Truncation::problem)
@@ -131,6 +132,7 @@ final class ValidateCommand implements Runnable {
         if (problems.hasErrors()) {
             throw Configuration.error(file.toString(), problems.list());
         }
+        Configuration.rejectRefused(file.toString(), summary.workloads(), problems.list());
         problems.list().forEach(spec.commandLine().getErr()::println);
         limits.warnings(summary.workloads()).forEach(spec.commandLine().getErr()::println);
         spec.commandLine().getOut().println(file

@@ -209,6 +209,13 @@ public final class WorkloadController implements AutoCloseable {
         }
     }
 
+    /** Says whether several servers share the store. A host program must then say where it runs, or it is refused. */
+    public void severalServers(boolean several) {
+        if (context.desired.severalServers(several)) {
+            recheck(_ -> true);
+        }
+    }
+
     /** Whether objects from a config file are removed when this controller's has no entry for them, as they are by default. */
     public void pruneFileWorkloads(boolean prune) {
         context.desired.pruneFileWorkloads(prune);

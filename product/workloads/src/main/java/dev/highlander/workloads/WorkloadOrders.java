@@ -16,6 +16,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -237,6 +238,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(
                     key + " is suspended; start it with `highlander resume " + key.name() + "`");
         }
+        requireNoRefusal(key);
         refuseRestartIfPaused(key);
         String now = clock.instant().toString();
         if (desiredStates.entry(key).isPresent()) {
@@ -275,6 +277,7 @@ public final class WorkloadOrders {
 
     /** The same, with values for some of the cron job's {@code parameters}. */
     public String startRun(WorkloadKey key, Map<String, String> parameters) {
+        requireNoRefusal(key);
         CronState state = readRuns(key, records.history(key));
         String problem = RunParameters.problem(state.cron(), parameters);
         if (problem != null) {
@@ -331,6 +334,7 @@ public final class WorkloadOrders {
      * or wait, and unless {@code force} is set, those that have succeeded.
      */
     public String backfill(WorkloadKey key, Instant from, Instant to, boolean force) {
+        requireNoRefusal(key);
         return changeBacklog(key, state -> Backfill.of(state, from, to, force));
     }
 
@@ -477,6 +481,13 @@ public final class WorkloadOrders {
                 throw new OrderRefusedException(key + " has an invalid spec: " + invalid.message());
             case DesiredState.Absent _ -> throw new OrderRefusedException(explainUndeclared(key));
         };
+    }
+
+    private void requireNoRefusal(WorkloadKey key) {
+        String refusal = Refusal.of(declared(key));
+        if (!refusal.isEmpty()) {
+            throw new OrderRefusedException(key + " has an invalid spec: " + refusal);
+        }
     }
 
     private String explainUndeclared(WorkloadKey key) {

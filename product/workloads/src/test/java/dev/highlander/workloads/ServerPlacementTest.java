@@ -8,6 +8,7 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
+import io.fabric8.kubernetes.api.model.Event;
 import java.io.IOException;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
@@ -24,7 +25,6 @@ import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
-import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -266,13 +266,6 @@ class ServerPlacementTest {
                 .containsExactlyElementsOf(seenPods);
         reboot("two");
         assertThat(nextPod().getMetadata().getAnnotations()).containsEntry(Marks.FAILURES, "0");
-    }
-
-    @Test
-    void aProgramWithNeitherFieldGetsAWarning() {
-        lead(WorkloadKind.PROCESS, "user: shop");
-        await().untilAsserted(() -> assertThat(cluster.all(Event.class)).extracting(Event::getReason)
-                .containsOnlyOnce("NoServerChosen"));
     }
 
     private void lead(WorkloadKind kind, String fields) {

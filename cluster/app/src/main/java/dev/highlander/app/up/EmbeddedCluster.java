@@ -10,6 +10,7 @@ import dev.highlander.app.internal.admission.LocalWebhook;
 import dev.highlander.app.internal.election.ComponentLeases;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.processes.InheritedFlags;
+import dev.highlander.app.internal.saved.JoinCheck;
 import dev.highlander.app.internal.servers.NodeClaims;
 import dev.highlander.app.internal.servers.NodeName;
 import dev.highlander.app.internal.servers.PeerServers;
@@ -196,7 +197,7 @@ final class EmbeddedCluster implements AutoCloseable {
             try (KubernetesClient client = clients.client(component("system:highlander"))) {
                 Definitions.install(client, CustomResources.GROUP);
             }
-            String nodeName = chooseNodeName(directory, options, store, clients);
+            String nodeName = chooseNodeName(directory, options, store, clients, clock);
             chosenName.set(nodeName);
             NodeOptions node = NodeOptions.local(nodeName, directory.resolve("node"), Nodes.VERSION);
             if (options.endpoint().isPresent()) {
@@ -237,8 +238,7 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     private static String chooseNodeName(DataDirectory directory, ClusterOptions options, Store store,
-            LocalClients clients)
-            throws IOException {
+            LocalClients clients, InstantSource clock) throws IOException {
         NodeName naming = new NodeName(directory.path(), store.latest());
         String host = Configuration.hostName();
         if (!options.storage().isShared()) {
@@ -246,7 +246,12 @@ final class EmbeddedCluster implements AutoCloseable {
         }
         try (KubernetesClient client = client(clients, "system:highlander")) {
             NodeClaims claims = NodeClaims.ofThisMachine(client);
-            String name = naming.inSharedStore(host, () -> options.endpoint().isPresent() && claims.claim(host));
+            JoinCheck join = new JoinCheck(client, options.endpoint().isPresent(), clock);
+            String name = naming.inSharedStore(host, () -> {
+                join.check(host);
+                return options.endpoint().isPresent() && claims.claim(host);
+            });
+            join.check(name);
             boolean _ = claims.claim(name);
             return name;
         }

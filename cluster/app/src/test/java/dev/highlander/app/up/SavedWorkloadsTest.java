@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.ConfigOptions;
+import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.internal.deploy.WorkloadSet;
+import dev.highlander.app.internal.saved.JoinCheck;
 import dev.highlander.app.internal.saved.SavedZone;
 import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.PrivateFiles;
 import dev.highlander.app.internal.servers.ClockOffsets;
+import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.app.internal.servers.ServerMaintenance;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange;
@@ -22,12 +25,15 @@ import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.memory.MemoryStore;
+import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -93,6 +99,29 @@ class SavedWorkloadsTest {
         assertThat(names(two)).containsExactly("new", "blog");
         assertThat(two.deploy(Set.of("shop.yaml"), true, false)).isEmpty();
         assertThat(names(two)).containsExactly("blog", "mine");
+    }
+
+    @Test
+    void aHostProgramThatNamesNoServerKeepsASecondOutAndIsRejectedAmongSeveral() throws Exception {
+        write("one", "shop.yaml", "app");
+        Files.writeString(folder.resolve("one/up.d/shop.yaml"),
+                "workloads: {processes: [{name: backup, command: [a]}, {name: off, image: app, replicas: 0}]}");
+        Definitions.install(client, CustomResources.GROUP);
+        addServer("one");
+        SharedWorkloads one = start("one");
+        assertThat(one.beginTerm()).as("a refused workload is saved and read like any other").isTrue();
+        assertThat(one.current().severalServers()).isFalse();
+        one.check(load("one"));
+
+        JoinCheck join = new JoinCheck(client, true, time.clock());
+        join.check("one");
+        assertThatThrownBy(() -> join.check("two")).hasMessageContainingAll("default/backup", "`server: one`");
+        new JoinCheck(client, true, () -> time.clock().instant().plusSeconds(60)).check("two");
+
+        addServer("two");
+        assertThat(one.beginTerm()).isTrue();
+        assertThat(one.current().severalServers()).isTrue();
+        assertThatThrownBy(() -> one.check(load("one"))).hasMessageContainingAll("backup", "must say where it runs");
     }
 
     @Test
@@ -355,6 +384,15 @@ class SavedWorkloadsTest {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(stored))) {
             return Json.readObject(in.readAllBytes());
         }
+    }
+
+    private void addServer(String name) {
+        client.resource(node(name).edit().editMetadata().addToLabels(HostProgram.NODE_LABEL, "true")
+                .addToLabels(PeerServers.API_PORT_LABEL, "6443").endMetadata().build()).create();
+        client.resource(
+                new LeaseBuilder().withNewMetadata().withNamespace("kube-node-lease").withName(name).endMetadata()
+                        .withNewSpec().withRenewTime(time.clock().instant().atZone(ZoneOffset.UTC)).endSpec().build())
+                .create();
     }
 
     private void setVersion(String server, String version) {

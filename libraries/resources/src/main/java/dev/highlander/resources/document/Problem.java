@@ -23,6 +23,8 @@ public record Problem(Severity severity, Location at, String path, Optional<Stri
     public enum Severity {
         /** The document is rejected. */
         ERROR,
+        /** An edit is rejected. A start accepts the document, and refuses only the workload that has the problem. */
+        WORKLOAD_ERROR,
         /** The document is accepted, but may not do what its author intended. */
         WARNING
     }

@@ -26,11 +26,21 @@ public final class ShellCommands {
      *
      * @param operator what follows it, such as {@code &&} or a line break; empty at the end
      * @param offset the operator's position in the script
+     * @param end the position after the operator, and after the here-documents that follow it
      * @param condition whether {@code if}, {@code while} or {@code until} tests it
      */
-    record Command(List<String> words, String operator, int offset, boolean condition) {
+    record Command(List<String> words, String operator, int offset, int end, boolean condition) {
         boolean is(String... programs) {
             return List.of(programs).contains(words.getFirst());
+        }
+
+        boolean isTest() {
+            return is("[", "[[", "test", "!") || words.getFirst().startsWith("((")
+                    || (is("command") && words.contains("-v"));
+        }
+
+        boolean closesGroup() {
+            return is("fi", "esac", "}", ")");
         }
 
         boolean isPiped() {
@@ -189,13 +199,15 @@ public final class ShellCommands {
 
         private void endCommand(String operator) {
             endWord();
-            if (!words.isEmpty()) {
-                commands.add(new Command(List.copyOf(words), operator, position - operator.length(), inCondition));
-                words.clear();
-            }
+            int offset = position - operator.length();
             if (operator.equals("\n")) {
                 skipHereDocuments();
-            } else if (inPattern || operator.equals(";;")) {
+            }
+            if (!words.isEmpty()) {
+                commands.add(new Command(List.copyOf(words), operator, offset, position, inCondition));
+                words.clear();
+            }
+            if (inPattern || operator.equals(";;")) {
                 inPattern = !operator.equals(")");
             } else if (operator.equals("(")) {
                 subshells++;

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -50,22 +49,21 @@ public final class SpecWarnings {
 
     private SpecWarnings() {}
 
-    /** {@code written} tells whether a field that has its default value was written by the user. */
-    public static List<Warning> of(WorkloadSpec spec, Predicate<String> written) {
+    public static List<Warning> of(WorkloadSpec spec) {
         SpecWarnings found = new SpecWarnings();
         found.checkPod(spec.template());
         found.warnings.addAll(CommandWarnings.of(spec.template()));
         switch (spec) {
-            case ProcessSpec process -> found.checkProcess(process, written.test("maxRestarts"));
+            case ProcessSpec process -> found.checkProcess(process);
             case CronJobSpec cron -> found.checkCronJob(cron);
-            case ServiceSpec service -> found.checkHealth(service.healthCheckPath(), service.healthCheckPort());
+            case ServiceSpec _ -> {
+            }
             case PersistentSpec set -> found.checkPersistent(set);
         }
         return List.copyOf(found.warnings);
     }
 
     private void checkPod(PodTemplate pod) {
-        pod.script().map(ScriptWarnings::of).ifPresent(warnings::addAll);
         StopSignals.warning(pod).ifPresent(warnings::add);
         if (pod.isHostProgram() && !pod.isPlainProcess()) {
             warn("guard", "makes this host program a container: it sees no other process, `systemctl` and mail do not"
@@ -94,29 +92,21 @@ public final class SpecWarnings {
         }
     }
 
-    private void checkProcess(ProcessSpec process, boolean limitIsWritten) {
-        checkNoService(process.template());
+    private void checkProcess(ProcessSpec process) {
         if (process.startAtBoot().orElse(false) && process.restartPolicy() == RestartPolicy.Always) {
             warn("startAtBoot", "has no effect with `restartPolicy: Always`, which never completes; remove it");
         }
         int limit = process.maxRestarts();
-        if (limit < 0) {
-            return;
-        }
-        if (process.restartPolicy() == RestartPolicy.Never) {
+        if (limit >= 0 && process.restartPolicy() == RestartPolicy.Never) {
             process.template().guard().filter(guard -> guard.standbys() > limit)
                     .ifPresent(guard -> warn("guard.standbys",
                             "a standby starts the program again after a failure, so `maxRestarts: " + limit
                                     + "` allows only " + limit + " of " + guard.standbys()
                                     + "; raise `maxRestarts`, or set it to -1"));
-        } else if (limitIsWritten || limit != Retries.DEFAULT_MAX_RESTARTS) {
-            warn("maxRestarts", "`" + limit + "` has no effect with `restartPolicy: " + process.restartPolicy()
-                    + "`, which restarts the program without a limit; set `restartPolicy: Never`");
         }
     }
 
     private void checkCronJob(CronJobSpec cron) {
-        checkNoService(cron.template());
         CrontabSyntax.warnings(cron.schedule()).forEach(message -> warn("schedule", message));
         if (cron.timeZone().isPresent() && cron.schedule().startsWith("@every")) {
             warn("timeZone", "has no effect on `" + cron.schedule() + "`, which counts elapsed time; remove it");
@@ -137,35 +127,15 @@ public final class SpecWarnings {
     }
 
     private void checkRetryDelay(Duration delay, RunLimits limits) {
-        if (limits.backoffLimit().orElse(Retries.DEFAULT_BACKOFF_LIMIT) == 0) {
-            warn("retryDelay", "has no effect with `backoffLimit: 0`, which is also a host program's default;"
-                    + " set `backoffLimit` to the number of retries");
-        } else if (delay.toSeconds() >= limits.activeDeadlineSeconds().orElse(Long.MAX_VALUE)) {
+        if (delay.toSeconds() >= limits.activeDeadlineSeconds().orElse(Long.MAX_VALUE)) {
             warn("retryDelay", "leaves no time for a retry, because `activeDeadlineSeconds` includes the pauses;"
                     + " shorten it, or raise the deadline");
         }
     }
 
     private void checkPersistent(PersistentSpec set) {
-        checkHealth(set.healthCheckPath(), set.healthCheckPort());
         for (int i = 0; i < set.persistentVolumes().size(); i++) {
             checkBytes("persistentVolumes[" + i + "].size", set.persistentVolumes().get(i).size(), ONE_PAGE);
-        }
-    }
-
-    private void checkHealth(Optional<String> path, Optional<Integer> port) {
-        if (path.isEmpty() && port.isPresent()) {
-            warn("healthCheckPort",
-                    "`" + port.get() + "` has no effect without `healthCheckPath`; add a path such as `/healthz`");
-        }
-    }
-
-    private void checkNoService(PodTemplate pod) {
-        for (int i = 0; i < pod.ports().size(); i++) {
-            if (pod.ports().get(i).servicePort().isPresent()) {
-                warn("ports[" + i + "].servicePort",
-                        "has no effect, because only services and persistent sets get a Service; remove it, or declare a service");
-            }
         }
     }
 

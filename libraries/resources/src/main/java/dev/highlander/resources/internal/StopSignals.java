@@ -15,19 +15,24 @@ public final class StopSignals {
 
     private StopSignals() {}
 
+    /** Of a host program. */
+    static Optional<Refusal> refusal(PodTemplate pod) {
+        return signal(pod).filter(signal -> !OF_HOST_PROGRAMS.contains(signal))
+                .map(signal -> new Refusal("lifecycle.stopSignal", signal, EXPECTED));
+    }
+
     static Optional<SpecWarnings.Warning> warning(PodTemplate pod) {
-        String field = "lifecycle.stopSignal";
-        Optional<String> signal = pod.lifecycle().map(Lifecycle::getStopSignal);
-        if (signal.isEmpty()) {
-            field = "template";
-            signal = pod.mainContainer().map(Container::getLifecycle).map(Lifecycle::getStopSignal);
-        }
-        if (signal.isEmpty() || (pod.isHostProgram() && OF_HOST_PROGRAMS.contains(signal.get()))) {
+        if (pod.isHostProgram() || signal(pod).isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new SpecWarnings.Warning(field, pod.isHostProgram()
-                ? "the `stopSignal` is `" + signal.get() + "`; " + EXPECTED
-                : "a container's `stopSignal` is used only by a Kubernetes cluster with the feature gate ContainerStopSignals, and needs"
+        String field = pod.lifecycle().map(Lifecycle::getStopSignal).isPresent() ? "lifecycle.stopSignal" : "template";
+        return Optional.of(new SpecWarnings.Warning(field,
+                "a container's `stopSignal` is used only by a Kubernetes cluster with the feature gate ContainerStopSignals, and needs"
                         + " `template.spec.os.name`; elsewhere, set the image's STOPSIGNAL or a `preStop` hook"));
+    }
+
+    private static Optional<String> signal(PodTemplate pod) {
+        return pod.lifecycle().map(Lifecycle::getStopSignal)
+                .or(() -> pod.mainContainer().map(Container::getLifecycle).map(Lifecycle::getStopSignal));
     }
 }

@@ -9,7 +9,6 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,38 +18,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SpecWarningsTest {
-    /** A slash between spaces separates entries, and a tilde is a line break. */
-    @ParameterizedTest
-    @CsvSource(delimiterString = "=>", quoteCharacter = '^', textBlock = """
-            dump && pack / prune                       =>       => [0]: if the command before `&&`
-            dump && pack / prune                       => true  =>
-            dump && pack / prune                       => false =>
-            dump && pack~prune                         => true  => line of its own
-            true / dump && pack                        =>       =>
-            a && b || exit 1 / [ -f x ] && rm x / c    =>       =>
-            if a && b | c; then d; fi / e              =>       =>
-            true / dump | pack                         =>       => [1]: a pipe
-            x="$(dump | pack)"                         =>       => a pipe
-            x=`dump | pack`                            =>       => a pipe
-            (a; b) | pack                              =>       => a pipe
-            cat <<E | psql~a~E                         =>       => a pipe
-            set -o pipefail / dump | pack              =>       =>
-            a 'b|c' "d&&e" f\\|g $((1|2)) 2>&1 # h | i =>       =>
-            cat <<'E'~a | b &~E / c                    =>       =>
-            case $a in b|c) d;; (e|f) g;; esac         =>       =>
-            upload &                                   =>       => killed when the script ends
-            upload & / wait                            => true  => plain `wait`
-            upload & / wait $!                         =>       =>
-            ^#!/bin/bash~a^                            => false => `#!` line has no effect
-            while true; do / a / done                  => true  => [0]: this entry is incomplete
-            while true; do / a / done                  =>       =>
-            """)
-    void aScriptIsWarnedOfWhereItCanHideAFailure(String entries, @Nullable Boolean strict, @Nullable String warning) {
-        var found = ScriptWarnings.of(new Script(List.of(entries.replace('~', '\n').split(" / ", -1)), "/bin/sh",
-                Optional.ofNullable(strict)));
-        assertOnly(found, warning);
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             PROCESS    | resources: {memoryLimit: 512m}                       | memoryLimit: `512m` is only 0.512 bytes
@@ -58,7 +25,6 @@ class SpecWarningsTest {
             PROCESS    | resources: {cpuRequest: '500'}                       | `500m`
             PROCESS    | resources: {cpuLimit: '2', memoryLimit: 16Mi}        |
             PROCESS    | template: {spec: {containers: [{name: main, resources: {limits: {memory: 64m}}}]}} | limits.memory
-            PROCESS    | restartPolicy: OnFailure, maxRestarts: 5             | maxRestarts: `5` has no effect
             PROCESS    | restartPolicy: OnFailure                             |
             PROCESS    | maxRestarts: 0, guard: {standbys: 1}                 | allows only 0 of 1
             PROCESS    | command: [celery -A shop worker]                     | its only word contains a space
@@ -71,7 +37,6 @@ class SpecWarningsTest {
             CRON_JOB   | schedule: '@daily', restartOnChange: true            | has no effect
             CRON_JOB   | schedule: '@daily', template: {spec: {volumes: [{name: v, emptyDir: {}}]}} | restart in place
             CRON_JOB   | schedule: '@daily', backoffLimit: 0, template: {spec: {volumes: [{name: v, emptyDir: {}}]}} |
-            SERVICE    | healthCheckPort: 80                                  | without `healthCheckPath`
             PERSISTENT | persistentVolumes: [{name: v, mountPath: /v, size: 500m}] | `500Mi`
             """)
     void aSettingThatCannotWorkIsAcceptedWithAWarning(WorkloadKind kind, String fields, @Nullable String warning) {
@@ -107,10 +72,11 @@ class SpecWarningsTest {
         Random random = new Random(1);
         Stream<String> scripts = Stream
                 .generate(() -> random.ints(12, 0, tokens.size()).mapToObj(tokens::get).collect(Collectors.joining()));
-        Stream.concat(scripts.limit(5000), tokens.stream().map(token -> token.repeat(20_000)))
-                .forEach(script -> assertThat(new ShellCommands(script).lists().stream().flatMap(List::stream))
-                        .as("%s", script)
-                        .allMatch(command -> script.startsWith(command.operator(), command.offset())));
+        Stream.concat(scripts.limit(5000), tokens.stream().map(token -> token.repeat(20_000))).forEach(script -> {
+            assertThat(new ShellCommands(script).lists().stream().flatMap(List::stream)).as("%s", script)
+                    .allMatch(command -> script.startsWith(command.operator(), command.offset()));
+            assertThat(new HiddenFailures(new Script(List.of("a &&", script, "b"), "sh")).args()).hasSize(2);
+        });
     }
 
     private static void assertOnly(List<?> warnings, @Nullable String expected) {

@@ -93,7 +93,7 @@ public final class WorkloadDetails {
                 Timelines.of(seen.holders(), cluster, guarded,
                         !guarded && seen.spec().filter(WorkloadDetails::isConcurrent).isPresent(), stale),
                 lastExit(seen.lastExit()),
-                seen.spec().stream().flatMap(spec -> SpecWarnings.of(spec, _ -> false).stream())
+                seen.spec().stream().flatMap(spec -> SpecWarnings.of(spec).stream())
                         .map(SpecWarnings.Warning::toString).toList());
     }
 

@@ -1,5 +1,6 @@
 package dev.highlander.app.controller;
 
+import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.server.ConfigDigest;
 import dev.highlander.app.internal.server.WorkloadChanges;
@@ -177,6 +178,7 @@ final class ConfigurationWatch implements AutoCloseable {
 
     private void follow(Path file, LoadedConfig loaded, boolean requested) {
         HighlanderConfig next = loaded.config();
+        Configuration.rejectRefused("the configuration", next.workloads(), loaded.warnings());
         WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
         requireSame(file, "namespace", next.namespace(), started.namespace());
         if (followed.file().isEmpty()) {

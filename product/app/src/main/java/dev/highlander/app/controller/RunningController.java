@@ -234,7 +234,11 @@ public final class RunningController implements AutoCloseable {
         if (loaded.file().filter(file -> Files.exists(file) && !Files.isRegularFile(file)).isEmpty()) {
             ConfigurationWatch watch = closing.add("configuration", ConfigurationWatch.start(loaded,
                     new ConfigurationWatch.Source(Configuration::locate, again), time, clock,
-                    accepted.andThen(this::apply),
+                    reloaded -> {
+                        supply.check(reloaded);
+                        accepted.accept(reloaded);
+                        apply(reloaded);
+                    },
                     announce.andThen(line -> {
                         boolean refused = view.configuration().filter(shown -> !shown.refused().isEmpty()).isPresent();
                         record(events, config, refused, refused ? "ConfigurationRefused" : "ConfigurationFollowed",

@@ -109,6 +109,7 @@ public final class SingletonController implements AutoCloseable {
                         }));
         workloads.configuredSince(first.savedAt());
         first.zone().ifPresent(workloads::defaultTimeZone);
+        workloads.severalServers(first.severalServers());
         workloads.pruneFileWorkloads(first.prune());
         Runnable stepDown = () -> {
             CompletableFuture<Void> _ = candidate.thenAccept(Elector::handOver);
@@ -237,6 +238,7 @@ public final class SingletonController implements AutoCloseable {
         }
         workloads.configuredSince(next.savedAt());
         next.zone().ifPresent(workloads::defaultTimeZone);
+        workloads.severalServers(next.severalServers());
         workloads.configure(next.workloads());
         if (next.prune()) {
             workloads.pruneFileWorkloads(true);

@@ -102,6 +102,15 @@ class ConfigurationWatchTest {
     }
 
     @Test
+    void aStartAcceptsARefusedWorkloadButAnEditWithItIsRejectedWhole() throws IOException {
+        Files.writeString(file, ONE + "    - {name: c, image: busybox, replicas: 0}\n");
+        assertThat(Configuration.load(file, Map.of()).config().workloads()).hasSize(3);
+        poll(2);
+        assertThat(followed).isEmpty();
+        assertThat(watch.view().orElseThrow().refused()).contains("processes[2].replicas: found `0`");
+    }
+
+    @Test
     void aFileThatIsGoneOrEmptyStopsNothing() throws IOException {
         Files.delete(file);
         poll(2);

@@ -60,6 +60,18 @@ public final class CronRules {
         return Optional.empty();
     }
 
+    /** The same for a cron job that is refused. Its active runs end as usual, and its times stay due, as in an outage. */
+    public static Optional<CronAction> decideWithoutStarts(CronState state) {
+        // Without the last step, which may also end an active run to replace it.
+        for (Rule step : STEPS.subList(0, STEPS.size() - 1)) {
+            CronAction action = step.next(state);
+            if (action != null && !(action instanceof CronAction.Admit || action instanceof CronAction.Create)) {
+                return Optional.of(action);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** What to do when a quota of Jobs keeps refusing a new one: delete the oldest Job whose result is recorded. */
     public static Optional<CronAction> makeRoom(CronState state) {
         return Optional.ofNullable(CleanUpStep.makeRoom(state));

@@ -29,7 +29,6 @@ import dev.highlander.workloads.internal.kinds.cron.CronSupervisor;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunRecorder;
 import dev.highlander.workloads.internal.kinds.host.BootStarts;
 import dev.highlander.workloads.internal.kinds.host.ServerPlacement;
-import dev.highlander.workloads.internal.kinds.host.UnplacedPrograms;
 import dev.highlander.workloads.internal.kinds.persistent.PersistentSupervisor;
 import dev.highlander.workloads.internal.kinds.service.ServiceSupervisor;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
@@ -135,7 +134,6 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         context.guards, context.watchedLeases, context.time),
                 new PrePuller(leader, context.records, architectures, context.time),
                 failovers, servers, new BootStarts(leader, context.records),
-                new UnplacedPrograms(leader, settings.singleServer()),
                 new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
                         context.listener),
                 Map.of(WorkloadKind.CRON_JOB,

@@ -14,7 +14,6 @@ import dev.highlander.workloads.internal.guard.provision.PrePuller;
 import dev.highlander.workloads.internal.guard.provision.ReplacementCheck;
 import dev.highlander.workloads.internal.kinds.host.BootStarts;
 import dev.highlander.workloads.internal.kinds.host.ServerPlacement;
-import dev.highlander.workloads.internal.kinds.host.UnplacedPrograms;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
@@ -57,7 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDigests configMaps, Restores restores,
         Bookkeeper books, GuardProvisioner provisioner, PrePuller prePuller, FailoverController failovers,
-        ServerPlacement servers, BootStarts boots, UnplacedPrograms unplaced,
+        ServerPlacement servers, BootStarts boots,
         PlanExecutor executor, Map<WorkloadKind, KindSupervisor> supervisors) {
     private static final Logger log = LoggerFactory.getLogger(WorkloadReconciler.class);
 
@@ -93,7 +92,6 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         if (guard.isGuarded()) {
             failovers.follow(key, handoff(claimed, claimed.observed().pods()));
         }
-        unplaced.check(claimed);
         return apply(claimed, boots.supervise(claimed, servers.supervise(claimed, prepared)), guard, config);
     }
 

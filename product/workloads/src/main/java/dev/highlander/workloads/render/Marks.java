@@ -47,7 +47,7 @@ public final class Marks {
     public static final String PROGRAM = FlatTemplate.PROGRAM;
     /** Annotation: a digest of the pod template that an object was rendered with. */
     public static final String TEMPLATE = "highlander.plexobject.io/template";
-    /** Annotation of CronJobs: the version of what the controller adds to the Job template. It tells an upgrade from somebody's edit. */
+    /** Annotation of main objects: the version of what the controller adds to a Job template or a script. It tells an upgrade from somebody's edit. */
     public static final String SAFEGUARDS = "highlander.plexobject.io/safeguards";
     /** Annotation of guarded pods: the settings of the guard whose change replaces them. */
     public static final String GUARD = "highlander.plexobject.io/guard";

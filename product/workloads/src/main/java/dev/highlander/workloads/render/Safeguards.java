@@ -4,10 +4,12 @@ import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.Script;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.Sidecar;
 import dev.highlander.resources.UpdateStrategy;
 import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.internal.HiddenFailures;
 import dev.highlander.resources.internal.Retries;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
@@ -34,11 +36,37 @@ public record Safeguards(String program, String template, boolean modernCluster)
     /** Rises whenever a release adds something to every CronJob. */
     private static final String CRON_VERSION = "2";
 
+    /** Ends {@link Marks#SAFEGUARDS} if the script has got checks. The fingerprint is the same with {@code strict: false}, which removes them. */
+    private static final String CHECKED = "+checks";
+
+    /** Whether an object's script has checks that its spec has turned off since. */
+    public static boolean hasUnwantedChecks(HasMetadata main, WorkloadSpec spec) {
+        return hasChecks(main) && !addsChecks(spec);
+    }
+
+    /** Whether an object's script has checks exactly if its spec needs them. */
+    public static boolean hasChecksOf(HasMetadata main, WorkloadSpec spec) {
+        return hasChecks(main) == addsChecks(spec);
+    }
+
+    private static boolean hasChecks(HasMetadata main) {
+        return new MarkedObject(main).annotation(Marks.SAFEGUARDS).endsWith(CHECKED);
+    }
+
+    private static boolean addsChecks(WorkloadSpec spec) {
+        Script script = spec.template().script().orElse(null);
+        if (script == null) {
+            return false;
+        }
+        HiddenFailures failures = new HiddenFailures(script);
+        return failures.addsChecks() || failures.needsPipefail();
+    }
+
     /** Whether a CronJob was rendered with these safeguards. */
     public boolean areAppliedTo(CronJob cron) {
         MarkedObject marked = new MarkedObject(cron);
         return marked.annotation(Marks.TEMPLATE).equals(template)
-                && marked.annotation(Marks.SAFEGUARDS).equals(CRON_VERSION);
+                && marked.annotation(Marks.SAFEGUARDS).startsWith(CRON_VERSION);
     }
 
     /** Changes a freshly rendered main object in place. */
@@ -66,6 +94,10 @@ public record Safeguards(String program, String template, boolean modernCluster)
         }
         if (main instanceof CronJob cron) {
             takeOverScheduling(cron);
+        }
+        if (addsChecks(spec)) {
+            PodTemplates.annotate(main.getMetadata(), Marks.SAFEGUARDS,
+                    (main instanceof CronJob ? CRON_VERSION : "") + CHECKED);
         }
         if (!(main instanceof Pod)) {
             PodTemplates.annotate(main.getMetadata(), Marks.TEMPLATE, template);

@@ -3,6 +3,7 @@ package dev.highlander.workloads.render;
 import static java.util.Objects.requireNonNull;
 
 import dev.highlander.resources.Script;
+import dev.highlander.resources.internal.HiddenFailures;
 import io.fabric8.kubernetes.api.model.Container;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,12 +26,24 @@ final class ScriptRunner {
     /** The shell's {@code $$}. Before a parenthesis it is the user's escape of a {@code $(VARIABLE)} instead. */
     private static final Pattern SHELL_PID = Pattern.compile("\\$\\$(?!\\()");
 
+    /** Debian 12's {@code sh} has no {@code pipefail}. Without bash it stays the shell, and the script fails with that cause. */
+    private static final String CHOOSE_SHELL = "(set -o pipefail) 2>/dev/null && hl_sh=$0"
+            + " || hl_sh=$(command -v bash || command -v /bin/bash) || hl_sh=$0; ";
+
     private ScriptRunner() {}
 
     static void applyTo(Container main, Script script, boolean nodeSignalsAll) {
-        main.setArgs(script.args().stream().map(ScriptRunner::escapeShellPid).toList());
-        if (!nodeSignalsAll && POSIX_SHELL.matcher(script.shell()).matches() && !isOnlyExec(script)) {
-            main.setCommand(List.of(script.shell(), "-c", RUNNER, script.shell()));
+        HiddenFailures failures = new HiddenFailures(script);
+        main.setArgs(failures.args().stream().map(ScriptRunner::escapeShellPid).toList());
+        boolean needsRunner = !nodeSignalsAll && POSIX_SHELL.matcher(script.shell()).matches() && !isOnlyExec(script);
+        String shell = script.shell();
+        if (failures.needsPipefail() && List.of("/bin/sh", "sh").contains(shell)) {
+            main.setCommand(needsRunner
+                    ? List.of(shell, "-c", CHOOSE_SHELL + "exec \"$hl_sh\" -c \"$1\" \"$hl_sh\" \"$2\" \"$3\"", shell,
+                            RUNNER)
+                    : List.of(shell, "-c", CHOOSE_SHELL + "exec \"$hl_sh\" \"$@\"", shell));
+        } else if (needsRunner) {
+            main.setCommand(List.of(shell, "-c", RUNNER, shell));
         }
     }
 

@@ -57,7 +57,7 @@ class ScriptRunnerTest {
     @ValueSource(strings = {"sh program", "exec sh program", "sh program | cat", "sh program & wait",
         "(cd . && sh program; true)", "while true; do sh program; done"})
     void theProgramGetsTheStopSignalAndItsGracePeriod(String command) throws Exception {
-        Process container = start("echo starting", command, ": >went-on");
+        Process container = start(Optional.of(false), "echo starting", command, ": >went-on");
         await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10))
                 .until(() -> Files.exists(folder.resolve("started")));
         container.toHandle().destroy();
@@ -138,6 +138,16 @@ class ScriptRunnerTest {
                 .isEqualTo(refused);
     }
 
+    /** A slash between spaces separates entries. */
+    @ParameterizedTest
+    @ValueSource(strings = {"(exit 7) && true # comment", "for i in 1 2; do / (exit 7) && true / done",
+        "(exit 7) && cat <<END / text / END", "(exit 7) && / true", "if true; then (exit 7) && true; fi"})
+    void aFailureBeforeAndEndsTheScript(String entries) throws Exception {
+        assertThat(start((entries + " / : >went-on").split(" / ", -1)).waitFor()).isEqualTo(7);
+        assertThat(start((entries.replace("exit 7", "exit 0") + " / exit 3").split(" / ", -1)).waitFor()).isEqualTo(3);
+        assertThat(folder.resolve("went-on")).doesNotExist();
+    }
+
     @Test
     void theEntriesOfAStrictScriptShareOneShell() throws Exception {
         assertThat(start(Optional.of(true), "# only a comment", "x='a|b'", "true &", "wait $!", "false || true",
@@ -150,6 +160,19 @@ class ScriptRunnerTest {
         assertThat(start("[ -f absent ] && rm absent", "true").waitFor()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailureBeforeAPipeEndsTheScriptUnderBashIfShHasNoPipefail(boolean nodeSignalsAll) throws Exception {
+        if (!name().equals("sh")) {
+            Files.createSymbolicLink(folder.resolve("sh"), folder.resolve(name()));
+        }
+        List<String> commands = List.of("(exit 7) | cat", ": >went-on");
+
+        assertThat(start(new Script(commands, "sh"), nodeSignalsAll).waitFor()).isEqualTo(7);
+        assertThat(folder.resolve("went-on")).doesNotExist();
+        assertThat(start(new Script(commands, "sh", Optional.of(false)), nodeSignalsAll).waitFor()).isZero();
+    }
+
     private String name() {
         return shell.equals("busybox") ? "sh" : shell;
     }
@@ -159,9 +182,12 @@ class ScriptRunnerTest {
     }
 
     private Process start(Optional<Boolean> strict, String... commands) throws IOException {
-        Script script = new Script(List.of(commands), folder.resolve(name()).toString(), strict);
+        return start(new Script(List.of(commands), folder.resolve(name()).toString(), strict), false);
+    }
+
+    private Process start(Script script, boolean nodeSignalsAll) throws IOException {
         Container main = new ContainerBuilder().withCommand(script.shell()).build();
-        ScriptRunner.applyTo(main, script, false);
+        ScriptRunner.applyTo(main, script, nodeSignalsAll);
         // The JVM blocks SIGQUIT, and the build may have been started in the background.
         List<String> runtime = List.of("env", "--default-signal=INT,QUIT",
                 "PATH=" + folder + ":" + System.getenv("PATH"));

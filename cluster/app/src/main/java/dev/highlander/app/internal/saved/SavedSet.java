@@ -50,6 +50,6 @@ record SavedSet(String id, List<WorkloadFile> files, boolean prune, Map<Workload
     }
 
     WorkloadSet workloads() {
-        return new WorkloadSet(WorkloadFile.workloadsOf(files), prune, savedAt, zone);
+        return new WorkloadSet(WorkloadFile.workloadsOf(files), prune, savedAt, zone, false);
     }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.internal.servers.PeerServers;
+import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -24,6 +26,7 @@ public final class ServerReports {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String annotation;
+    private final boolean severalServers;
     private final Set<String> nodes = new TreeSet<>();
     /** The N of each server's version 0.N. */
     private final Map<String, Integer> minorVersions = new TreeMap<>();
@@ -57,6 +60,9 @@ public final class ServerReports {
 
     ServerReports(List<Node> all, String tenant) {
         annotation = PREFIX + tenant;
+        List<Node> servers = all.stream()
+                .filter(node -> node.getMetadata().getLabels().containsKey(HostProgram.NODE_LABEL)).toList();
+        severalServers = servers.size() > 1 && servers.stream().anyMatch(PeerServers::hasAddress);
         for (Node node : all) {
             String name = node.getMetadata().getName();
             String report = node.getMetadata().getAnnotations().get(annotation);
@@ -81,6 +87,11 @@ public final class ServerReports {
             }
         }
         return false;
+    }
+
+    /** Whether a host program could start on more than one machine. A server that is away counts too. */
+    boolean areSeveralServers() {
+        return severalServers;
     }
 
     /** Writes a server's report, unless it is there already or the server has not registered yet. */
@@ -137,6 +148,6 @@ public final class ServerReports {
 
     /** Changes with a report or a registration, but not with a heartbeat. */
     String fingerprint() {
-        return nodes + " " + minorVersions + " " + reports;
+        return nodes + " " + severalServers + " " + minorVersions + " " + reports;
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.app.internal.saved;
 
+import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.deploy.ConfigNamespaces;
 import dev.highlander.app.internal.deploy.WorkloadSet;
@@ -12,8 +13,11 @@ import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.internal.UnplacedPrograms;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -26,6 +30,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +107,7 @@ public final class SharedWorkloads implements WorkloadSupply {
         accepted = first;
         secret = new SavedSecret(client, started.tenant());
         previous = new PreviousFiles(server.dataDirectory);
-        current = new WorkloadSet(first.files().all().getFirst().workloads(), false, Map.of(), Optional.empty());
+        current = new WorkloadSet(first.files().all().getFirst().workloads(), false, Map.of(), Optional.empty(), false);
         status = new SaveStatus(SavedSet.NONE, "", first, Set.of(), "");
         reports = new ServerReports(List.of(), started.tenant());
         matchedAt = time.nanos();
@@ -128,6 +133,23 @@ public final class SharedWorkloads implements WorkloadSupply {
                 .withField("metadata.name", secret.name()).start();
         Informer<Node> nodes = informers.watch(client, Node.class).start();
         closing.add("ticks", Periodic.start("saved-workloads", PERIOD, time, () -> tick(secrets.list(), nodes.list())));
+    }
+
+    @Override
+    public void check(LoadedConfig files) {
+        if (!reports.areSeveralServers()) {
+            return;
+        }
+        List<Problem> problems = new ArrayList<>();
+        for (WorkloadFile file : files.files().all()) {
+            for (WorkloadFile.Entry entry : file.entries()) {
+                if (!entry.isLaterCopy() && UnplacedPrograms.isUnplaced(entry.workload())) {
+                    WorkloadKey key = entry.workload().key();
+                    problems.add(UnplacedPrograms.REFUSAL.toProblem(key.kind(), entry.fields().at(), key.toString()));
+                }
+            }
+        }
+        Configuration.rejectRefused("the configuration", List.of(), problems);
     }
 
     @Override
@@ -273,10 +295,11 @@ public final class SharedWorkloads implements WorkloadSupply {
         }
         FileDigests savedFiles = saved.digests();
         Set<String> differing = files.differences(savedFiles);
+        ServerReports earlier = readReports();
         if (saved.exists()) {
-            apply(saved.workloads());
+            apply(saved.workloads().withSeveralServers(earlier.areSeveralServers()));
         }
-        readReports().publish(client, server.name, new Report(saved.id(), maySave ? files.summary() : withoutFiles(),
+        earlier.publish(client, server.name, new Report(saved.id(), maySave ? files.summary() : withoutFiles(),
                 differing.isEmpty(), leads, settings()));
         reports = readReports();
 
@@ -293,7 +316,7 @@ public final class SharedWorkloads implements WorkloadSupply {
         }
         boolean runsOwnFiles = !saved.exists() && !(rule.isBlocked() && files.hasIncluded());
         if (runsOwnFiles) {
-            apply(WorkloadSet.of(local.config()));
+            apply(WorkloadSet.of(local.config()).withSeveralServers(reports.areSeveralServers()));
         }
         status = new SaveStatus(saved, "", local, runsOwnFiles || !maySave ? Set.of() : differing,
                 rule.isBlocked()

@@ -75,6 +75,11 @@ public final class PeerServers {
         }
     }
 
+    /** Whether a Node is that of an {@code up --address}. */
+    public static boolean hasAddress(Node node) {
+        return node.getMetadata().getLabels().containsKey(API_PORT_LABEL);
+    }
+
     public static boolean connects(InetSocketAddress endpoint) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(endpoint, CONNECT_MILLIS);

@@ -21,6 +21,9 @@ public interface WorkloadSupply {
     /** Stops following changes, as the controller stops. */
     default void disconnect() {}
 
+    /** Throws a {@code UserError} if a reload must reject these files, although they are valid by themselves. */
+    default void check(LoadedConfig files) {}
+
     /** Takes this controller's files after a reload. */
     void accept(LoadedConfig files);
 

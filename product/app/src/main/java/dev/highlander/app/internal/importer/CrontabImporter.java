@@ -223,7 +223,7 @@ final class CrontabImporter {
     }
 
     private ObjectNode hostSpec(Location at, String user, CrontabSchedule schedule, CrontabCommand command,
-            boolean mailsOutput) {
+            boolean mailsOutput) throws NotImportable {
         ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text());
         if (!timeZone.isEmpty()) {
             spec.put("timeZone", timeZone);
@@ -238,7 +238,7 @@ final class CrontabImporter {
         return scheduledAsByCron(spec);
     }
 
-    private ObjectNode bootSpec(Location at, String user, CrontabCommand command) {
+    private ObjectNode bootSpec(Location at, String user, CrontabCommand command) throws NotImportable {
         jobs.warn(at, "@reboot becomes a process, which also starts at once when you add it. It leaves no daemon:"
                 + " what it has started is killed when it exits, so keep its program in the foreground");
         if (settings.failover()) {
@@ -248,7 +248,8 @@ final class CrontabImporter {
     }
 
     /** It names its user, or the jobs of an ordinary user would run as root under the unit. */
-    private ObjectNode hostProgram(Location at, String user, CrontabCommand command, Optional<String> weekdayCheck) {
+    private ObjectNode hostProgram(Location at, String user, CrontabCommand command, Optional<String> weekdayCheck)
+            throws NotImportable {
         Map<String, String> environment = new LinkedHashMap<>(variables);
         Account account = settings.accounts().get(user);
         if (user.equals(NO_ACCOUNT)) {

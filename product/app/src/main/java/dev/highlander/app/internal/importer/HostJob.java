@@ -26,7 +26,7 @@ record HostJob(CrontabCommand command, Map<String, String> variables) {
             "if", "read", "set", "source", "time", "trap", "type", "ulimit", "umask", "unset", "until", "while");
 
     /** Adds directory, variables and command to a spec. See {@link CrontabSchedule#weekdayCheck}. */
-    void addTo(ObjectNode spec, Optional<String> weekdayCheck) {
+    void addTo(ObjectNode spec, Optional<String> weekdayCheck) throws NotImportable {
         Map<String, String> environment = new LinkedHashMap<>(variables);
         environment.keySet().removeAll(Set.of("CRON_TZ", "RANDOM_DELAY", "LOGNAME"));
         environment.remove("MAILTO", "");
@@ -34,7 +34,10 @@ record HostJob(CrontabCommand command, Map<String, String> variables) {
         if (environment.containsKey("HOME")) {
             spec.put("workingDir", environment.get("HOME"));
         }
-        environment.forEach((name, value) -> spec.withObjectProperty("env").put(name, literal(value)));
+        Dollars dollars = new Dollars(variables.keySet());
+        for (Map.Entry<String, String> variable : environment.entrySet()) {
+            dollars.putVariable(spec, variable.getKey(), variable.getValue());
+        }
 
         String shell = variables.getOrDefault("SHELL", DEFAULT_SHELL);
         String text = command.text();
@@ -42,7 +45,13 @@ record HostJob(CrontabCommand command, Map<String, String> variables) {
             text = weekdayCheck.map(check -> "set -e; " + check + "; ").orElse("") + command.through(shell);
             shell = DEFAULT_SHELL;
         }
-        spec.putArray("command").add(shell).add("-c").add(literal(text));
+        if (!Dollars.needScript(text)) {
+            spec.putArray("command").add(shell).add("-c").add(dollars.escape(text));
+        } else if (CrontabCommand.scriptShell(shell).equals(shell)) {
+            dollars.putScript(spec, shell, List.of("set +e", text));
+        } else {
+            dollars.putScript(spec, DEFAULT_SHELL, List.of("exec " + command.through(shell)));
+        }
     }
 
     /** What would make its runs fail, although cron has never complained of the line. */
@@ -67,13 +76,5 @@ record HostJob(CrontabCommand command, Map<String, String> variables) {
     private boolean isProgram(String name) {
         return Stream.of(variables.getOrDefault("PATH", DEFAULT_PATH).split(":", -1))
                 .anyMatch(directory -> new File(directory, name).isFile());
-    }
-
-    /** Escapes a text only if the node would replace a {@code $$} or a {@code $(NAME)} in it. */
-    private String literal(String text) {
-        boolean replaced = text.contains("$$")
-                || CrontabImporter.SUBSTITUTION.matcher(text).results()
-                        .anyMatch(found -> variables.containsKey(found.group(1)));
-        return replaced ? text.replace("$", "$$") : text;
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.app.internal.importer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadReader;
@@ -12,6 +13,7 @@ import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.internal.Copies;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.workloads.internal.guard.inject.KubectlYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -147,11 +149,15 @@ final class ImportedJobs {
         Problems problems = new Problems();
         int copies = spec.path("copies").asInt();
         WorkloadKey last = copies == 0 ? key : copyOf(key, copies);
-        if (WorkloadReader.fromManifest(last, JsonDocument.of(at, spec.deepCopy().without("copies")), problems)
-                .isEmpty() || problems.hasErrors()) {
+        Optional<Workload> read = WorkloadReader.fromManifest(last,
+                JsonDocument.of(at, spec.deepCopy().without("copies")), problems);
+        if (read.isEmpty() || problems.hasErrors()) {
             throw new NotImportable(
                     problems.list().stream().filter(problem -> problem.severity() == Problem.Severity.ERROR)
                             .map(ImportedJobs::describe).collect(Collectors.joining("; ")));
+        }
+        if (!Refusal.of(read.get()).isEmpty()) {
+            throw new NotImportable(Refusal.of(read.get()));
         }
         List<WorkloadKey> taken = new ArrayList<>(List.of(key));
         for (int number = 1; number <= copies; number++) {

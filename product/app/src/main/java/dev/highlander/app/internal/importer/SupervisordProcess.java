@@ -2,11 +2,13 @@ package dev.highlander.app.internal.importer;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.internal.Copies;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -15,9 +17,6 @@ import java.util.stream.Collectors;
  * @param umask empty for the usual one
  */
 record SupervisordProcess(String command, Map<String, String> environment, String directory, String umask) {
-    /** What a node would replace in a command or a variable. */
-    private static final Pattern REPLACED_BY_NODE = Pattern.compile("\\$\\$|\\$\\([-.\\w]+\\)");
-
     /** Whether a shell has to expand something at each start. */
     boolean hasReferences() {
         return SupervisordText.hasReferences(command + directory + environment.values());
@@ -31,20 +30,27 @@ record SupervisordProcess(String command, Map<String, String> environment, Strin
         }
         Map<String, String> exported = exportedVariables();
         List<String> steps = shellSteps(exported);
-        ArrayNode array = spec.putArray("command");
-        if (steps.isEmpty() && !SupervisordText.hasReferences(command)) {
-            words.forEach(word -> array.add(literal(word.text())));
+        Set<String> names = new HashSet<>(environment.keySet());
+        names.add(Copies.VARIABLE);
+        Dollars dollars = new Dollars(names);
+        boolean direct = steps.isEmpty() && !SupervisordText.hasReferences(command);
+        steps.add(words.stream().map(SupervisordText.Word::forShell).collect(Collectors.joining(" ", "exec ", "")));
+        String line = String.join("; ", steps);
+        if (direct && words.stream().noneMatch(word -> Dollars.needScript(word.text()))) {
+            ArrayNode array = spec.putArray("command");
+            words.forEach(word -> array.add(dollars.escape(word.text())));
+        } else if (Dollars.needScript(line)) {
+            dollars.putScript(spec, "/bin/sh", direct ? List.of(line) : List.of("set -f", line));
         } else {
-            steps.add(words.stream().map(SupervisordText.Word::forShell).collect(Collectors.joining(" ", "exec ", "")));
             // With -f the shell expands no wildcard in a variable's value.
-            array.add("/bin/sh").add("-efc").add(literal(String.join("; ", steps)));
+            spec.putArray("command").add("/bin/sh").add("-efc").add(dollars.escape(line));
         }
         spec.put("workingDir", SupervisordText.hasReferences(directory) ? "/" : directory);
-        environment.forEach((name, value) -> {
-            if (!exported.containsKey(name)) {
-                spec.withObjectProperty("env").put(name, literal(value));
+        for (Map.Entry<String, String> variable : environment.entrySet()) {
+            if (!exported.containsKey(variable.getKey())) {
+                dollars.putVariable(spec, variable.getKey(), variable.getValue());
             }
-        });
+        }
     }
 
     /** The variables with references, and those that they refer to: a reference means the value from before the program's own. */
@@ -80,9 +86,5 @@ record SupervisordProcess(String command, Map<String, String> environment, Strin
             steps.add("umask " + umask);
         }
         return steps;
-    }
-
-    private static String literal(String text) {
-        return REPLACED_BY_NODE.matcher(text).find() ? text.replace("$", "$$") : text;
     }
 }

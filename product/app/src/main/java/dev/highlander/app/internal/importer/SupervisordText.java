@@ -214,6 +214,9 @@ final class SupervisordText {
         String[] parts = text.split(String.valueOf(MARK), -1);
         for (int i = 0; i < parts.length; i++) {
             word.append(i % 2 == 1 ? parts[i] : parts[i].replaceAll("[\"$`\\\\]", "\\\\$0"));
+            if (parts[i].endsWith("$") && i + 1 < parts.length) {
+                word.append("\"\""); // or the reference would make it `$$`
+            }
         }
         return word.append('"').toString();
     }

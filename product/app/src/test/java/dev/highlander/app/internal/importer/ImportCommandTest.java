@@ -210,8 +210,19 @@ class ImportCommandTest {
     }
 
     @Test
+    void twoDollarsInACommandBecomeAScriptAndInAVariableLeaveTheJobOut() throws IOException {
+        Result result = crontab("A=a\n@daily a | b >tmp.$$; c $(A) $HOME\nPASSWORD=pa$$word\n@daily d", "--host");
+
+        assertThat(result.job(0).at("/script").toString())
+                .isEqualTo("{\"strict\":false,\"commands\":[\"set +e\",\"a | b >tmp.$$; c $$(A) $HOME\"]}");
+        assertThat(result.out).doesNotContain("word");
+        assertThat(result.err).contains(":4: not imported: the variable `PASSWORD`", "`envFile`");
+    }
+
+    @Test
     void aHostProgramSaysOnlyWhatDiffersFromTheDefaultsAndKeepsTheComments() throws IOException {
-        Result result = crontab("MAILTO=\"\"\n# Free\u2028space\n37 4 * * * df -h / >\"it's.$$\"\n# The end", "--host");
+        Result result = crontab("MAILTO=\"\"\n# Free\u2028space\n37 4 * * * df -h / >\"it's.$USER\"\n# The end",
+                "--host");
         assertThat(result.out).isEqualTo("""
                 workloads:
                   cronJobs:
@@ -220,7 +231,7 @@ class ImportCommandTest {
                     schedule: 37 4 * * *
                     timeZone: Europe/Berlin
                     user: backup
-                    command: [/bin/sh, -c, 'df -h / >"it''s.$$$$"']
+                    command: [/bin/sh, -c, 'df -h / >"it''s.$USER"']
                     concurrencyPolicy: Allow
                     startingDeadlineSeconds: 300
                   # The end

@@ -137,13 +137,22 @@ class SupervisordImportTest {
                         directory=%(ENV_HOME)s
                         umask=002
                         """);
-        List<String> command = processes(result).at("/0/command").valueStream()
-                .map(word -> word.asText().replace("$$", "$")).toList();
+        List<String> command = processes(result).at("/0/command").valueStream().map(JsonNode::asText).toList();
 
         assertThat(output(command, Map.of("HOME", "/usr", "A", "old", "WORDS", "a *")))
                 .isEqualTo("/usr|new|$old|0002|a|*|a *|new|x$old|");
         assertThat(output(command, Map.of("HOME", "/usr", "A", "old"))).contains("WORDS").doesNotContain("|");
         assertThat(result.err()).contains("`envFile`");
+    }
+
+    @Test
+    void twoDollarsInACommandBecomeAScriptAndInAVariableLeaveTheProgramOut() throws IOException {
+        Result result = importText(
+                "[program:a]\ncommand=a $$ $HOME\n[program:b]\ncommand=b\nenvironment=P=\"pa$$word\"");
+
+        assertThat(processes(result)).hasSize(1);
+        assertThat(processes(result).at("/0/script/commands/0").asText()).isEqualTo("exec a '$$' '$HOME'");
+        assertThat(result.err()).contains("not imported: [program:b]: the variable `P`", "`envFile`");
     }
 
     @Test

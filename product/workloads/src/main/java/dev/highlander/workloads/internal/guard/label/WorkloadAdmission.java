@@ -72,6 +72,11 @@ record WorkloadAdmission(KubernetesApi api, WorkloadSettings settings) {
             }
             return result;
         }
+        for (Problem problem : problems.list()) {
+            if (problem.severity() == Problem.Severity.WORKLOAD_ERROR) {
+                result.errors.add(DesiredStates.withoutLocation(problem));
+            }
+        }
         HasMetadata main = render(workload);
         UpdateQuota quota = new UpdateQuota(api, settings.identity().tenant(), workload);
         dryRun(main, quota, result.errors, result.warnings);

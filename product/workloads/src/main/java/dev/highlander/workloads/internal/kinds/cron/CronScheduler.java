@@ -180,6 +180,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private record Decision(Optional<CronAction> action, Optional<Fault> waiting) {}
 
     private Decision decide(CronState state, BiFunction<ConcurrencyGroup, Job, Optional<String>> obstacle) {
+        if (!snapshot.refusal().isEmpty()) {
+            return new Decision(CronRules.decideWithoutStarts(state), Optional.empty());
+        }
         Optional<CronAction> action = CronRules.decide(state);
         if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
             return new Decision(action, Optional.empty());

@@ -22,6 +22,7 @@ import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodLikeness;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
+import dev.highlander.workloads.render.Safeguards;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -146,6 +147,9 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     }
 
     private boolean matchesSpec(PodFacts pod) {
+        if (!pod.completed() && Safeguards.hasUnwantedChecks(pod.pod(), spec)) {
+            return false;
+        }
         String actual = pod.annotation(Marks.FINGERPRINT);
         return actual.isEmpty()
                 ? PodLikeness.of(pod.pod().getSpec()).equals(PodLikeness.of(((Pod) plain.get().object()).getSpec()))

@@ -10,6 +10,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.internal.UnplacedPrograms;
 import dev.highlander.workloads.internal.backlog.FirstSchedule;
 import dev.highlander.workloads.internal.backlog.TimeRange;
 import dev.highlander.workloads.internal.desired.Authors;
@@ -62,8 +63,13 @@ public final class DesiredStates {
     private volatile Map<WorkloadKey, Instant> savedAt = Map.of();
     private volatile ZoneId defaultZone = ZoneId.systemDefault();
     private volatile boolean evacuated;
+    private volatile boolean severalServers;
+    /** Keeps each instance stable, because {@link RenderCache} compares by identity. */
+    private final Map<WorkloadKey, Unplaced> unplaced;
     /** Whether objects from a config file are removed when this file has no entry for them. */
     private volatile boolean prune = true;
+
+    private record Unplaced(Workload declared, DesiredState refused) {}
 
     private record Parsed(String uid, @Nullable Long generation, @Nullable JsonNode spec, DesiredState desired) {
         boolean isOf(WorkloadResource resource) {
@@ -78,6 +84,7 @@ public final class DesiredStates {
         this.clock = clock;
         this.overrides = overrides;
         this.parsed = memory.newMap();
+        this.unplaced = memory.newMap();
         this.possiblyMissed = memory.newMap();
         this.cache = cache;
         this.references = references;
@@ -149,6 +156,13 @@ public final class DesiredStates {
 
     public Optional<TimeRange> possiblyMissed(WorkloadKey key) {
         return Optional.ofNullable(possiblyMissed.get(key));
+    }
+
+    /** Sets whether {@link UnplacedPrograms} are refused. Returns whether that has changed. */
+    public synchronized boolean severalServers(boolean several) {
+        boolean changed = several != severalServers;
+        severalServers = several;
+        return changed;
     }
 
     public void pruneFileWorkloads(boolean allowed) {
@@ -236,7 +250,22 @@ public final class DesiredStates {
     }
 
     /** The desired state without the {@link Overrides}. */
+    @SuppressWarnings("ReferenceEquality")
     public DesiredState declared(WorkloadKey key) {
+        DesiredState written = written(key);
+        if (!severalServers || !(written instanceof DesiredState.Present(Workload workload))
+                || !UnplacedPrograms.isUnplaced(workload)) {
+            return written;
+        }
+        Unplaced known = unplaced.get(key);
+        if (known == null || known.declared != workload) {
+            known = new Unplaced(workload, new DesiredState.Present(UnplacedPrograms.REFUSAL.applyTo(workload)));
+            unplaced.put(key, known);
+        }
+        return known.refused;
+    }
+
+    private DesiredState written(WorkloadKey key) {
         if (retained(key)) {
             return new DesiredState.Invalid("a config file that this controller does not have", Reason.NotConfigured,
                     "it is left as it is, because this controller has no config file that lists workloads; give it the file, or `workloads: {}` to remove them all");

@@ -16,6 +16,7 @@ import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
+import dev.highlander.workloads.render.Safeguards;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.util.ArrayList;
@@ -80,7 +81,8 @@ public final class ObjectPlanner {
         return main instanceof CronJob cron && rendering.names().size() == 1
                 && isWrittenByUs(cron, snapshot.tracked().writtenVersions())
                 && new MarkedObject(cron).annotation(Marks.FINGERPRINT).equals(rendering.fingerprint())
-                && rendering.safeguards().areAppliedTo(cron) && FailedPulls.of(snapshot).pods().isEmpty();
+                && rendering.safeguards().areAppliedTo(cron) && Safeguards.hasChecksOf(cron, rendering.spec())
+                && FailedPulls.of(snapshot).pods().isEmpty();
     }
 
     private static boolean isWrittenByUs(HasMetadata object, Map<String, String> writtenVersions) {

@@ -38,7 +38,7 @@ public final class Planner {
     public static Plan plan(Snapshot snapshot, KindStrategy strategy) {
         List<HasMetadata> objects = snapshot.observed().objects();
         return switch (snapshot.desired()) {
-            case DesiredState.Present _ -> PausedPlan.of(snapshot, strategy.plan(snapshot));
+            case DesiredState.Present _ -> RefusedPlan.of(snapshot, PausedPlan.of(snapshot, strategy.plan(snapshot)));
             case DesiredState.Invalid invalid -> refuse(snapshot.scope(), objects, invalid.reason(), invalid.message());
             case DesiredState.Absent(boolean evacuated) -> Removal.plan(snapshot, evacuated);
         };

@@ -14,7 +14,7 @@ public enum Reason implements Cause {
     GuardStuck, GuardUnavailable, HolderNotReady, HoldFailed, ImageUnreadable, InactiveCluster, Interrupted,
     InterventionUnreadable,
     InvalidSpec, LastRunFailed, MissedSchedule, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NodeLost,
-    NoPod, NoReplicas,
+    NoPod, NoReplicas, NoServerChosen,
     NoSuccessor, NotConfigured, NotReady, Orphaning, OtherNode, Paused, Pending, ReadingImage, ReadinessTimeout,
     ReconcileError, ReferenceMissing, ReplacementRejected, Restarting, RestartLimitReached, Restoring, RunOverdue,
     SameNode,
@@ -29,7 +29,7 @@ public enum Reason implements Cause {
     PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, StandbysStopped, Stopping, TokenOutdated, TokenReissued,
     Updated,
-    NoServerChosen, VolumeDetached, Withdrawn;
+    VolumeDetached, Withdrawn;
 
     /** A fault with this reason. */
     public Fault fault(String message) {

@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.pipeline.cache.WarningEvents;
 import dev.highlander.workloads.internal.pipeline.desired.DesiredState;
@@ -111,6 +112,11 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
         return observed.objects.stream().filter(object -> !(object instanceof Service) && scope.owns(object))
                 .min(Comparator
                         .comparing(object -> !object.getMetadata().getName().equals(tracked.guard.status().holder())));
+    }
+
+    /** Why nothing of the workload may start; empty unless it has a {@link Refusal}. */
+    public String refusal() {
+        return desired instanceof DesiredState.Present(Workload workload) ? Refusal.of(workload) : "";
     }
 
     /** Whether an operator has asked that nothing be moved or replaced. */
