@@ -31,7 +31,7 @@ final class Witness {
     /** A quoted YAML string for the start of {@code script.commands}. The loop is detached, so it gets no stop signal. */
     String command() {
         return "\"read -r id </proc/sys/kernel/random/uuid; echo $id >>/witness/beats;"
-                + " ( (trap '' TERM; while sleep 0.1; do echo $id >>/witness/beats; done) & )\"";
+                + " (trap '' TERM; eval 'while sleep 0.1; do echo $id >>/witness/beats; done &')\"";
     }
 
     /** A pod template in one line of YAML that mounts the directory in the main container. */

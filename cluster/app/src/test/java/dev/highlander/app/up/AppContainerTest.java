@@ -23,7 +23,7 @@ class AppContainerTest {
             notifications: {receivers: [{name: ops, format: json, urlEnv: %s}]}
             workloads:
               processes:
-                - {name: %s, replicas: 2, env: {COLOUR: own}, command: [sh, -c, 'env | grep -E "^(SHOP|COLOUR|PATH|HOOK|LATER_HOOK|HIGHLANDER_REDIS_PASSWORD)="; echo end; exec sleep 600']}
+                - {name: %s, labels: {managed-by: me}, env: {COLOUR: own}, command: [sh, -c, 'env | grep -E "^(SHOP|COLOUR|PATH|HOOK|LATER_HOOK|HIGHLANDER_REDIS_PASSWORD)="; echo end; exec sleep 600']}
             """;
 
     @Test
@@ -47,8 +47,8 @@ class AppContainerTest {
             Files.writeString(config, CONFIG.formatted("LATER_HOOK", "second"));
             assertThat(variablesOf("second", up)).containsKey("SHOP").doesNotContainKeys("HOOK", "LATER_HOOK");
 
-            // The start prints the warning about `replicas`, and the reload logs it.
-            await().untilAsserted(() -> assertThat(up.said().lines().filter(line -> line.contains(".replicas")))
+            // The start prints the warning about the label, and the reload logs it.
+            await().untilAsserted(() -> assertThat(up.said().lines().filter(line -> line.contains(".labels")))
                     .hasSizeGreaterThan(1).allMatch(line -> line.startsWith("<4>")));
         }
     }

@@ -5,7 +5,6 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.internal.UnplacedPrograms;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
-import java.util.List;
 
 /** Starts and replaces nothing of a workload with a {@link Refusal}. A suspension is carried out, and a process that has ended stays as it is. */
 final class RefusedPlan {
@@ -17,15 +16,15 @@ final class RefusedPlan {
             return plan;
         }
         boolean starts = plan.actions().stream().anyMatch(Action.Create.class::isInstance);
-        if ((plan.is(Phase.Completed) || plan.is(Phase.Failed)) && !starts) {
+        // Only after its adoption does a failed pod show whether its process has ended.
+        boolean mayHaveEnded = plan.is(Phase.BackingOff) && plan.is(Reason.Adopting);
+        if ((plan.is(Phase.Completed) || plan.is(Phase.Failed) || mayHaveEnded) && !starts) {
             return plan;
         }
-        // Only after its adoption does a failed pod show whether its process has ended.
-        List<Action> adoptions = plan.actions().stream().filter(Action.Adopt.class::isInstance).toList();
         Reason reason = refusal.equals(UnplacedPrograms.REFUSAL.toString())
                 ? Reason.NoServerChosen
                 : Reason.InvalidSpec;
         return Plan.of(Phase.Refused, reason, refusal).about(snapshot.main()).requeue(Plan.RESYNC)
-                .with(adoptions.isEmpty() ? Planner.fence(snapshot.scope(), snapshot.observed().objects()) : adoptions);
+                .with(Planner.fence(snapshot.scope(), snapshot.observed().objects()));
     }
 }
