@@ -13,7 +13,6 @@ metadata:
 spec:
   image: busybox:1.36            # under `highlander up` without Docker, leave it out
   script:
-    strict: true
     commands:
       - echo "ticking every $EVERY seconds"
       - while true; do date '+%T tick'; sleep "$EVERY"; done
