@@ -50,12 +50,12 @@ class ChartCommandsTest {
             .toList();
     /**
      * They make no request to a cluster, run with their caller's rights or an account of their own, or are the controller itself.
-     * Only {@code up} serves {@code reload}, and {@code servers} with its routes.
+     * Only {@code up} serves {@code reload}, {@code servers} with its routes, and {@code signal}, which is for host programs.
      */
     private static final Set<String> EXEMPT = Set.of("apiserver", "bench", "completion", "controller",
             "controller-manager", "demo", "drill", "envtest", "help",
             "image", "import", "inject", "kubeconfig", "lock", "node", "notify", "raft", "reload", "scheduler",
-            "servers", "shards", "store", "uninject", "up", "validate", "version");
+            "servers", "shards", "signal", "store", "uninject", "up", "validate", "version");
 
     private record Row(String line, String action, String output) {}
 
@@ -66,7 +66,7 @@ class ChartCommandsTest {
                 .filteredOn(command -> !EXEMPT.contains(command))
                 .isNotEmpty().isSubsetOf(TABLE.stream().map(row -> row.line.split(" ", -1)[0]).toList());
         assertThat(inSnapshot("routes.txt", "^POST (?!/api/servers/)[-a-z/]*/([-a-z]+)[?\t]"))
-                .filteredOn(action -> !action.equals("session"))
+                .filteredOn(action -> !action.equals("session") && !action.equals("signal"))
                 .isNotEmpty().isSubsetOf(TABLE.stream().map(Row::action).toList());
     }
 

@@ -11,9 +11,9 @@ import dev.highlander.app.internal.election.ComponentLeases;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.processes.InheritedFlags;
 import dev.highlander.app.internal.saved.JoinCheck;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.app.internal.servers.NodeClaims;
 import dev.highlander.app.internal.servers.NodeName;
-import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.internal.store.LossRecord;
 import dev.highlander.app.internal.store.LostChanges;
@@ -206,7 +206,7 @@ final class EmbeddedCluster implements AutoCloseable {
                         listenAsKubelet(endpoint, pki, reachable.kubeletApi(nodeName)));
                 certificates.include(kubelet);
                 node = new NodeOptions(nodeName, endpoint.getHostString(), node.directory(), node.version(),
-                        Map.of(PeerServers.API_PORT_LABEL, Integer.toString(server.port())), node.pods())
+                        Map.of(ServerReports.API_PORT_LABEL, Integer.toString(server.port())), node.pods())
                         .withDoor(kubelet.port());
             }
             Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,

@@ -10,11 +10,11 @@ import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.internal.deploy.WorkloadSet;
 import dev.highlander.app.internal.saved.JoinCheck;
 import dev.highlander.app.internal.saved.SavedZone;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.app.internal.saved.SharedWorkloads;
 import dev.highlander.app.internal.server.AcceptedConfig;
 import dev.highlander.app.internal.server.PrivateFiles;
 import dev.highlander.app.internal.servers.ClockOffsets;
-import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.app.internal.servers.ServerMaintenance;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange;
@@ -388,7 +388,7 @@ class SavedWorkloadsTest {
 
     private void addServer(String name) {
         client.resource(node(name).edit().editMetadata().addToLabels(HostProgram.NODE_LABEL, "true")
-                .addToLabels(PeerServers.API_PORT_LABEL, "6443").endMetadata().build()).create();
+                .addToLabels(ServerReports.API_PORT_LABEL, "6443").endMetadata().build()).create();
         client.resource(
                 new LeaseBuilder().withNewMetadata().withNamespace("kube-node-lease").withName(name).endMetadata()
                         .withNewSpec().withRenewTime(time.clock().instant().atZone(ZoneOffset.UTC)).endSpec().build())

@@ -1,7 +1,6 @@
 package dev.highlander.app.internal.saved;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
@@ -43,7 +42,7 @@ public record JoinCheck(KubernetesClient client, boolean hasAddress, InstantSour
         }
         List<Node> servers = client.nodes().withLabel(HostProgram.NODE_LABEL).list().getItems();
         if (servers.size() != 1 || !isAlive(servers.getFirst())
-                || !(hasAddress || PeerServers.hasAddress(servers.getFirst()))) {
+                || !(hasAddress || ServerReports.hasAddress(servers.getFirst()))) {
             return;
         }
         List<Workload> unplaced = readWorkloads().stream().filter(UnplacedPrograms::isUnplaced).toList();

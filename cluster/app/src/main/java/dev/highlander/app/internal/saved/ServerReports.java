@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.internal.servers.PeerServers;
 import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -21,6 +20,8 @@ import java.util.regex.Pattern;
 
 /** What the registered servers report of their config files, in an annotation of each Node. Immutable. */
 public final class ServerReports {
+    /** Marks the Node of an {@code up --address}. */
+    public static final String API_PORT_LABEL = "highlander.plexobject.io/api-port";
     private static final String PREFIX = "workloads.highlander.plexobject.io/";
     private static final Pattern MINOR_VERSION = Pattern.compile("\\+highlander-0\\.([0-9]{1,4})\\.");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -62,7 +63,7 @@ public final class ServerReports {
         annotation = PREFIX + tenant;
         List<Node> servers = all.stream()
                 .filter(node -> node.getMetadata().getLabels().containsKey(HostProgram.NODE_LABEL)).toList();
-        severalServers = servers.size() > 1 && servers.stream().anyMatch(PeerServers::hasAddress);
+        severalServers = servers.size() > 1 && servers.stream().anyMatch(ServerReports::hasAddress);
         for (Node node : all) {
             String name = node.getMetadata().getName();
             String report = node.getMetadata().getAnnotations().get(annotation);
@@ -87,6 +88,11 @@ public final class ServerReports {
             }
         }
         return false;
+    }
+
+    /** Whether a Node is that of an {@code up --address}. */
+    static boolean hasAddress(Node node) {
+        return node.getMetadata().getLabels().containsKey(API_PORT_LABEL);
     }
 
     /** Whether a host program could start on more than one machine. A server that is away counts too. */

@@ -1,6 +1,7 @@
 package dev.highlander.app.internal.servers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.View;
@@ -95,7 +96,7 @@ public final class NodeName {
     static boolean isEmbedded(JsonNode node) {
         JsonNode labels = node.at("/metadata/labels");
         boolean separate = node.at("/status/daemonEndpoints/kubeletEndpoint/Port").asInt() != 0
-                && !labels.has(PeerServers.API_PORT_LABEL);
+                && !labels.has(ServerReports.API_PORT_LABEL);
         return node.at("/status/nodeInfo/kubeletVersion").asText().contains("+highlander") && !separate
                 && !labels.has("highlander.plexobject.io/simulated");
     }

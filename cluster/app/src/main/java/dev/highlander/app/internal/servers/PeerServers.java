@@ -3,6 +3,7 @@ package dev.highlander.app.internal.servers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.guard.internal.witness.WitnessServer;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -30,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * annotation of its Node. So a server also learns that its own firewall blocks the others.
  */
 public final class PeerServers {
-    /** Marks the Node of an {@code up --address}. */
-    public static final String API_PORT_LABEL = "highlander.plexobject.io/api-port";
     /** Not the usual one, which a guard's agent may have taken, because it shares the machine's network. */
     public static final int WITNESS_PORT = WitnessServer.PORT + 1;
     public static final Duration PERIOD = Duration.ofSeconds(10);
@@ -73,11 +72,6 @@ public final class PeerServers {
             problem = found;
             LOG.warn("{}", found.orElse("the servers reach each other again"));
         }
-    }
-
-    /** Whether a Node is that of an {@code up --address}. */
-    public static boolean hasAddress(Node node) {
-        return node.getMetadata().getLabels().containsKey(API_PORT_LABEL);
     }
 
     public static boolean connects(InetSocketAddress endpoint) {
@@ -169,7 +163,7 @@ public final class PeerServers {
         }
 
         String apiPort() {
-            return node.at("/metadata/labels").path(API_PORT_LABEL).asText();
+            return node.at("/metadata/labels").path(ServerReports.API_PORT_LABEL).asText();
         }
 
         String unreachable() {

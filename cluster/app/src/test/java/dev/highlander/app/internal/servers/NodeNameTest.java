@@ -3,6 +3,7 @@ package dev.highlander.app.internal.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.app.up.EmbeddedClusterParts;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
@@ -86,8 +87,8 @@ class NodeNameTest {
     @Test
     void aServerWithAnAddressKeepsItsNameWhenItMigratesBackToItsOwnStore() throws IOException {
         assertThat(naming().inSharedStore("two", () -> true)).isEqualTo("two");
-        node("one", 10250, PeerServers.API_PORT_LABEL);
-        node("two", 10250, PeerServers.API_PORT_LABEL);
+        node("one", 10250, ServerReports.API_PORT_LABEL);
+        node("two", 10250, ServerReports.API_PORT_LABEL);
 
         assertThat(naming().inOwnStore("renamed")).isEqualTo("two");
     }

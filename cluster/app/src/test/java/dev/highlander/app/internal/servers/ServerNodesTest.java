@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.app.up.EmbeddedClusterParts;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.controlplane.apiserver.ApiServer;
@@ -292,7 +293,7 @@ class ServerNodesTest {
                   addresses: [{type: InternalIP, address: %s}]
                   daemonEndpoints: {kubeletEndpoint: {Port: %s}}
                   conditions: [{type: Ready, status: "True"}]
-                """.formatted(name, PeerServers.API_PORT_LABEL, EmbeddedClusterParts.NODE_VERSION, address,
+                """.formatted(name, ServerReports.API_PORT_LABEL, EmbeddedClusterParts.NODE_VERSION, address,
                 kubeletPort)).create();
         // As the node controller would.
         client.nodes().withName(name).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"taints\":null}}");

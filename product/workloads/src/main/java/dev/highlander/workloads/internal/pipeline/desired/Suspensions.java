@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal.pipeline.desired;
 
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
@@ -86,7 +85,7 @@ public final class Suspensions {
                 }
                 return true;
             } catch (KubernetesClientException | IllegalStateException e) {
-                log.warn("cannot store the suspensions of the edited file error=\"{}\"", ApiErrors.message(e));
+                log.warn("cannot store the suspensions of the edited file error=\"{}\"", e.getMessage());
                 return false;
             }
         }
