@@ -564,10 +564,11 @@ class CronRunsTest {
         cluster.pass(Duration.ofMinutes(2));
         cluster.lead();
         running();
-        cluster.kubelet.slowToStop(true);
+        // A leader might end the run between the two orders.
+        cluster.leader().standDown();
         cluster.leader().orders("ops").stop(KEY, Optional.empty());
         cluster.leader().orders("support").stop(KEY, Optional.empty());
-        cluster.kubelet.slowToStop(false);
+        cluster.lead();
 
         assertThat(stored(RunResult.Stopped)).extracting(RecordedRun::startedBy, RecordedRun::stoppedBy)
                 .containsExactly("ci", "ops");
