@@ -15,4 +15,10 @@ import java.util.Optional;
  * @param cron of a cron job whose CronJob exists
  */
 public record WorkloadInspection(WorkloadReport report, Optional<WorkloadSpec> spec, List<Pod> pods,
-        Optional<CronState> cron, RunHistory.Exit lastExit, HolderHistory.Known holders) {}
+        Optional<CronState> cron, RunHistory.Exit lastExit, HolderHistory.Known holders) {
+    /** Of an injected workload, which has no spec and no runs. */
+    public static WorkloadInspection ofInjected(WorkloadReport report, List<Pod> pods, HolderHistory.Known holders) {
+        return new WorkloadInspection(report, Optional.empty(), pods, Optional.empty(), RunHistory.EMPTY.lastExit(),
+                holders);
+    }
+}

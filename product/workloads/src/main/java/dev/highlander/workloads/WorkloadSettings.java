@@ -1,7 +1,6 @@
 package dev.highlander.workloads;
 
 import dev.highlander.resources.config.GuardConfig;
-import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -23,6 +22,9 @@ import java.time.Duration;
  */
 public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
         Duration writeBound, String guardImage, GuardConfig guard, boolean singleServer) {
+    /** The name that {@code highlander image} gives the image unless it is told another. */
+    public static final String DEFAULT_GUARD_IMAGE = "k8-highlander:0.11.0-SNAPSHOT";
+
     private static final int WORKERS = 16;
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(2);
 
@@ -41,7 +43,7 @@ public record WorkloadSettings(RenderIdentity identity, String namespace, boolea
     /** With the default image for guards. */
     public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
             Duration writeBound) {
-        this(identity, namespace, everyNamespace, workers, writeBound, GuardSettings.DEFAULT_IMAGE);
+        this(identity, namespace, everyNamespace, workers, writeBound, DEFAULT_GUARD_IMAGE);
     }
 
     /** Whether an object is this tenant's: by its label, or without one by its namespace. */

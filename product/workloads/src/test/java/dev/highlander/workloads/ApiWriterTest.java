@@ -9,7 +9,6 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.apply.StaleEpochException;
-import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -207,9 +206,9 @@ class ApiWriterTest {
         ReplicaSet decided = createReplicaSet();
         ReplicaSet changed = touch(decided);
 
-        assertConflict(() -> api.apply(update(decided), Optional.empty()));
+        assertConflict(() -> applyThreeReplicas(decided));
 
-        api.apply(update(changed), Optional.empty());
+        applyThreeReplicas(changed);
         assertThat(other.resource(decided).require().getSpec().getReplicas()).isEqualTo(3);
     }
 
@@ -222,7 +221,7 @@ class ApiWriterTest {
         set.getMetadata().setAnnotations(newer);
 
         assertThatThrownBy(() -> api.replace(record, record())).isInstanceOf(StaleEpochException.class);
-        assertThatThrownBy(() -> api.apply(update(set), Optional.empty())).isInstanceOf(StaleEpochException.class);
+        assertThatThrownBy(() -> applyThreeReplicas(set)).isInstanceOf(StaleEpochException.class);
         assertThatThrownBy(() -> api.scale(set, 0, "test")).isInstanceOf(StaleEpochException.class);
     }
 
@@ -259,11 +258,11 @@ class ApiWriterTest {
                 .build()).create();
     }
 
-    private Action.Update update(ReplicaSet set) {
+    private void applyThreeReplicas(ReplicaSet set) {
         ReplicaSet desired = new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName(name)
                 .endMetadata()
                 .withNewSpecLike(set.getSpec()).withReplicas(3).endSpec().build();
-        return new Action.Update(set, desired, "fingerprint", false);
+        api.apply(set, desired, "fingerprint", Optional.empty());
     }
 
     private VolumeAttachment attach() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
@@ -213,7 +212,7 @@ class ImageConfigsTest {
             cluster.client.resource(await(cluster, "first")).editStatus(pod -> GuardedPods.in(pod, "Pending",
                     Map.of("highlander-gate", "{waiting: {reason: ErrImagePull}}")));
             awaitImages(cluster, pinned("a"));
-            assertThat(GuardedPod.image(await(cluster, "first").getSpec())).contains(GuardSettings.DEFAULT_IMAGE);
+            assertThat(GuardedPod.image(await(cluster, "first").getSpec())).contains(WorkloadSettings.DEFAULT_GUARD_IMAGE);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.WorkloadRecord;
-import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
@@ -53,7 +52,7 @@ class LabelLifecycleTest extends LabelFixture {
         cluster.client.resource(account).update();
         Pod pod = awaitPod("db", _ -> true);
         digest = "sha256:c";
-        assertThat(GuardedPod.image(guard(pod).getSpec())).contains(GuardSettings.DEFAULT_IMAGE);
+        assertThat(GuardedPod.image(guard(pod).getSpec())).contains(WorkloadSettings.DEFAULT_GUARD_IMAGE);
 
         Pod oldController = new PodBuilder(pod).editSpec().editFirstContainer().withImage("old").endContainer()
                 .endSpec().build();

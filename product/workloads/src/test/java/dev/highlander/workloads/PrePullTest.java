@@ -3,7 +3,6 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -91,7 +90,7 @@ class PrePullTest {
         cluster.until("it pulls " + image,
                 () -> cluster.all(DaemonSet.class).stream()
                         .flatMap(set -> set.getSpec().getTemplate().getSpec().getContainers().stream())
-                        .map(Container::getImage).toList().equals(List.of(image, GuardSettings.DEFAULT_IMAGE)));
+                        .map(Container::getImage).toList().equals(List.of(image, WorkloadSettings.DEFAULT_GUARD_IMAGE)));
     }
 
     private static List<String> running(WorkloadCluster cluster) {

@@ -169,7 +169,7 @@ final class Startup {
             return Optional.empty();
         }
         return Optional.of(closing.add("ownership", OwnershipStores.inProcess(
-                SingletonController.lease(config.tenant()), FileFence.open(directory.resolve("epoch")), time)));
+                OwnershipStores.leaderLease(config.tenant()), FileFence.open(directory.resolve("epoch")), time)));
     }
 
     private Cluster startCluster() throws IOException, InterruptedException {

@@ -24,7 +24,7 @@ import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
-import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -250,7 +250,7 @@ final class SingletonTenant {
         boolean served = kind == WorkloadKind.SERVICE || kind == WorkloadKind.PERSISTENT;
         assertThat(all(Service.class)).as("services").hasSize(served ? wanted.size() : 0);
         all(CronJob.class).forEach(cron -> {
-            assertThat(CronState.isSuspended(cron)).isEqualTo(running.isEmpty());
+            assertThat(RunPolicy.isSuspended(cron)).isEqualTo(running.isEmpty());
             assertThat(image(cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec()))
                     .isEqualTo("busybox:" + wanted.getFirst().version());
         });

@@ -32,6 +32,7 @@ import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.history.Tenure;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -246,7 +247,7 @@ public final class WorkloadDetails {
     }
 
     private static WorkloadDetail.Cron cron(CronState state) {
-        boolean suspended = CronState.isSuspended(state.cron());
+        boolean suspended = RunPolicy.isSuspended(state.cron());
         return new WorkloadDetail.Cron(CrontabSyntax.forUsers(state.cron().getSpec().getSchedule()),
                 requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
                 state.nextTime().filter(_ -> !suspended),

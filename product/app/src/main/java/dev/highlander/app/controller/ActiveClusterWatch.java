@@ -278,7 +278,7 @@ final class ActiveClusterWatch implements AutoCloseable {
      * Empty if a later leader has already raised the fence.
      */
     private OptionalLong epoch(Stance.Evacuate why) {
-        LeaseName lease = SingletonController.lease(config.tenant());
+        LeaseName lease = OwnershipStores.leaderLease(config.tenant());
         if (why.epoch() == 0) {
             return OptionalLong.of(parts.fence().highest(lease).toCompletableFuture().join().value());
         }

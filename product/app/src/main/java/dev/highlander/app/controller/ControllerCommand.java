@@ -126,7 +126,7 @@ public final class ControllerCommand implements Callable<Integer> {
                   workloads    %s from %s
                 """.formatted(Version.text(), config.id(), config.tenant(), controller.consoleUrl(),
                 client.getMasterUrl(), store.type(), store.address().isEmpty() ? "" : " at " + store.address(),
-                SingletonController.lease(config.tenant()), config.leader().lockTtl().toMillis(),
+                OwnershipStores.leaderLease(config.tenant()), config.leader().lockTtl().toMillis(),
                 config.workloads().size(), loaded.file().map(Path::toString).orElse("no file")
                         + (config.removesUnlisted() ? "" : "; those of an earlier file are left as they are")));
     }

@@ -67,7 +67,7 @@ public final class EpochCommand implements Runnable {
 
         Lease ask(Operation operation) throws InterruptedException {
             HighlanderConfig config = options.load(file, storage.given()).config();
-            LeaseName name = lease == null ? SingletonController.lease(config.tenant()) : name(lease);
+            LeaseName name = lease == null ? OwnershipStores.leaderLease(config.tenant()) : name(lease);
             try (Closing closing = new Closing()) {
                 SystemTime time = closing.add("time", new SystemTime("epoch-timer"));
                 LeaseStore leases = closing.add("ownership", OwnershipStores.lookInto(config,

@@ -7,7 +7,7 @@ import dev.highlander.app.internal.registry.RegistrySettings;
 import dev.highlander.resources.config.GuardConfig;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.RegistryConfig;
-import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.WorkloadSettings;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -29,7 +29,7 @@ final class GuardImage {
 
     static String of(HighlanderConfig config, KubernetesClient client) {
         return config.cluster().guardImage().or(() -> ownImage(client))
-                .orElse(System.getProperty("highlander.release.image", GuardSettings.DEFAULT_IMAGE));
+                .orElse(System.getProperty("highlander.release.image", WorkloadSettings.DEFAULT_GUARD_IMAGE));
     }
 
     /** The settings for guards. An installation knows the architectures of its own image, but not of a configured one. */

@@ -39,6 +39,11 @@ public final class OwnershipStores {
 
     private OwnershipStores() {}
 
+    /** The tenant's leader lease, named like the Go controller's lock. */
+    public static LeaseName leaderLease(String tenant) {
+        return LeaseName.of("highlander-leader-lock:" + tenant);
+    }
+
     /**
      * An in-memory store whose epochs continue above the fence's. Only for a process that is known to be the only
      * controller.
@@ -72,7 +77,7 @@ public final class OwnershipStores {
             InstantSource clock) {
         Fence fence = new KubernetesFence(client.get(), config.namespace(), config.tenant());
         return config.storageType() == StorageType.MEMORY
-                ? inProcess(SingletonController.lease(config.tenant()), fence, time)
+                ? inProcess(leaderLease(config.tenant()), fence, time)
                 : open(config, fence, client, time, clock);
     }
 
@@ -211,7 +216,7 @@ public final class OwnershipStores {
                 .withRequestTimeout(requestTimeout(config, Duration.ofSeconds(5))), time, clock);
         return new OwnershipStore(store, fence, StorageType.LEASE,
                 config.namespace() + "/"
-                        + KubernetesLeaseStore.objectName(SingletonController.lease(config.tenant())),
+                        + KubernetesLeaseStore.objectName(leaderLease(config.tenant())),
                 store::isConnected);
     }
 
@@ -225,7 +230,7 @@ public final class OwnershipStores {
             throw new UserError("raft: " + e.getMessage());
         }
         RaftReplica replica = node.replica(config.tenant());
-        ContinuedEpochs leases = new ContinuedEpochs(replica.leaderLeases(), SingletonController.lease(config.tenant()),
+        ContinuedEpochs leases = new ContinuedEpochs(replica.leaderLeases(), leaderLease(config.tenant()),
                 fence);
         if (config.raft().dataDir().isEmpty()) {
             node.discardLogOnQuorumLoss(config.tenant(), leases::reset);

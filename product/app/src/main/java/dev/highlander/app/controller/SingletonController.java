@@ -10,7 +10,6 @@ import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.ElectorStatus;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
-import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.time.TimeSource;
@@ -64,11 +63,6 @@ public final class SingletonController implements AutoCloseable {
         this.clusters = clusters;
     }
 
-    /** The tenant's leader lease, named like the Go controller's lock. */
-    public static LeaseName lease(String tenant) {
-        return LeaseName.of("highlander-leader-lock:" + tenant);
-    }
-
     /**
      * Starts the controller.
      *
@@ -118,13 +112,13 @@ public final class SingletonController implements AutoCloseable {
         Clusters.podNamespace(client).ifPresent(workloads::runsIn);
         workloads.readImagesFrom(GuardImage.registries(config.guard().registries()));
         // Warms up the connection and the classes that a new leader needs to raise the fence.
-        store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
+        store.fence().highest(OwnershipStores.leaderLease(config.tenant())).whenComplete((_, failure) -> {
             if (failure != null) {
                 LOG.info("event=fence-not-read reason=\"{}\"", MissingPermission.explain(failure.toString()));
             }
         });
         LeadershipHistory history = new LeadershipHistory(config.id(), clock, time, metrics);
-        ElectorConfig election = ElectorConfig.builder(lease(config.tenant()).toString(), config.id())
+        ElectorConfig election = ElectorConfig.builder(OwnershipStores.leaderLease(config.tenant()).toString(), config.id())
                 .ttl(config.leader().lockTtl())
                 .renewal(config.leader().renewInterval())
                 .build();
@@ -132,7 +126,7 @@ public final class SingletonController implements AutoCloseable {
                 ? new FollowerLeases(store.leases(), config.leader().renewInterval(), () -> true)
                 : store.leases();
         LeaseStore leases = new MeteredLeaseStore(allowed, time, metrics, lease -> {
-            if (lease.name().equals(lease(config.tenant()))) {
+            if (lease.name().equals(OwnershipStores.leaderLease(config.tenant()))) {
                 history.seen(lease, config.leader().lockTtl());
             }
         });
@@ -144,7 +138,7 @@ public final class SingletonController implements AutoCloseable {
                         config,
                         ClusterId.of(client, config.cluster().name()), neighbours(config, client)))
                 : Optional.empty();
-        ClusterReach reach = new ClusterReach(() -> store.fence().highest(lease(config.tenant())), config.leader(),
+        ClusterReach reach = new ClusterReach(() -> store.fence().highest(OwnershipStores.leaderLease(config.tenant())), config.leader(),
                 time,
                 () -> {
                     started.get().ifPresent(self -> self.yieldToStandby(announce));
@@ -164,7 +158,7 @@ public final class SingletonController implements AutoCloseable {
         store.place().meter(metrics);
         SingletonController controller = new SingletonController(workloads, elector, history, store, clusters,
                 LeaderlessWatch.start(elector, workloads, time, config.leader().lockTtl(), leases,
-                        lease(config.tenant())),
+                        OwnershipStores.leaderLease(config.tenant())),
                 reach);
         started.set(Optional.of(controller));
         reach.start();

@@ -5,12 +5,12 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.outage.OutageEstimate;
 import dev.highlander.workloads.internal.guard.outage.OutagePart;
 import dev.highlander.workloads.internal.guard.outage.OutageReader;
 import dev.highlander.workloads.internal.guard.pod.InitFailures;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
@@ -68,7 +68,7 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
     }
 
     private static Optional<WorkloadKey> injectedKey(Pod pod) {
-        return InjectedWorkload.keyOf(pod).filter(_ -> new MarkedObject(pod).workload().isEmpty());
+        return InjectedMarks.keyOf(pod).filter(_ -> new MarkedObject(pod).workload().isEmpty());
     }
 
     private static GuardTarget target(KubernetesClient client, WorkloadKey key, List<Pod> pods) {

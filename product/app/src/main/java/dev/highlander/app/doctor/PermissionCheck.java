@@ -2,7 +2,7 @@ package dev.highlander.app.doctor;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
@@ -88,7 +88,7 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
         return switch (name) {
             case "FENCE" -> KubernetesFence.name(config.tenant());
             case "INTERVENTIONS" -> "highlander-interventions-" + KubernetesFence.suffix(config.tenant());
-            case "LEADER" -> KubernetesLeaseStore.objectName(SingletonController.lease(config.tenant()));
+            case "LEADER" -> KubernetesLeaseStore.objectName(OwnershipStores.leaderLease(config.tenant()));
             default -> name;
         };
     }

@@ -1,6 +1,6 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
@@ -40,7 +40,7 @@ record RedisServerCheck(RedisLeaseStore store, Supplier<LeaseStore> guardStore,
         }
         try (LeaseStore waiting = guardStore.get()) {
             // The access check has used this lease, so this write changes nothing.
-            LeaseName lease = LeaseName.of(SingletonController.lease(config.tenant()) + ":doctor");
+            LeaseName lease = LeaseName.of(OwnershipStores.leaderLease(config.tenant()) + ":doctor");
             StoreCalls.await(() -> waiting.advance(lease, new Epoch(1)));
         } catch (LeaseStoreException e) {
             problems.add(Finding.warn("`lock`, guards and the libraries get no lease: " + e.getMessage(),

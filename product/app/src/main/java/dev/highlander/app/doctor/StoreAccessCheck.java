@@ -1,7 +1,6 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.app.controller.OwnershipStores;
-import dev.highlander.app.controller.SingletonController;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
@@ -31,7 +30,7 @@ record StoreAccessCheck(LeaseStore store, HighlanderConfig config) implements Ch
         try {
             StoreCalls.await(() -> store.read(ActiveCluster.right(config.tenant())));
             StoreCalls.await(() -> store.read(LeaseName.of("highlander-cluster-claim:" + config.tenant())));
-            return List.of(write(LeaseName.of(SingletonController.lease(config.tenant()) + ":doctor")));
+            return List.of(write(LeaseName.of(OwnershipStores.leaderLease(config.tenant()) + ":doctor")));
         } catch (LeaseStoreException e) {
             String error = String.valueOf(e.getMessage());
             return List.of(Finding.fail(error, StoreCheck.remedy(config, e)));

@@ -1,7 +1,6 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.app.controller.OwnershipStores;
-import dev.highlander.app.controller.SingletonController;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseStore;
@@ -15,7 +14,7 @@ record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
     @Override
     public List<Finding> run() throws InterruptedException {
         try {
-            Lease lease = StoreCalls.await(() -> store.read(SingletonController.lease(config.tenant())));
+            Lease lease = StoreCalls.await(() -> store.read(OwnershipStores.leaderLease(config.tenant())));
             HolderId holder = lease.holder();
             return List.of(Finding.ok(config.storageType() + " answers; "
                     + (holder == null ? "nobody leads" : holder.name() + " leads with epoch " + lease.epoch())));

@@ -3,7 +3,7 @@ package dev.highlander.app.guard;
 import dev.highlander.app.UserError;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.schema.Format;
-import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.guard.inject.InjectOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 /** The options for the containers that {@code inject} adds. */
 final class AgentOptions {
     @Option(names = "--image", paramLabel = "IMAGE", description = "Highlander's image, which supplies agent and gate. Default: the release's; in a build from the sources, k8-highlander:VERSION.")
-    String image = GuardSettings.DEFAULT_IMAGE;
+    String image = WorkloadSettings.DEFAULT_GUARD_IMAGE;
 
     @Option(names = "--agent-cpu-request", paramLabel = "QUANTITY", description = "The agent's CPU request.")
     @Nullable
@@ -51,7 +51,7 @@ final class AgentOptions {
         String released = system.getProperty("highlander.release.image", "").strip();
         boolean given = !spec.findOption("--image").originalStringValues().isEmpty();
         if (!given && released.isEmpty()) {
-            warnings.accept("this build is no release, so the pods use " + GuardSettings.DEFAULT_IMAGE
+            warnings.accept("this build is no release, so the pods use " + WorkloadSettings.DEFAULT_GUARD_IMAGE
                     + ", which no registry has; unless your nodes have it, push the image of `highlander image` and pass --image IMAGE");
         }
         String chosen = given || released.isEmpty() ? image : released;

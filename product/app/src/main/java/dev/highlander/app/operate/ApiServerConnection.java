@@ -62,7 +62,7 @@ final class ApiServerConnection implements ConsoleClient.Connection {
             return ConsoleClient.Response.checked("the API server", response.status(),
                     HttpHeaders.of(response.headers(), (_, _) -> true), response.body());
         } catch (KubernetesClientException e) {
-            throw new ConsoleClient.RefusedException(500, "a request to the API server failed: "
+            throw new ConsoleException(500, "a request to the API server failed: "
                     + PortForwards.reason(e)
                     + (order.isPresent() ? "; check whether the command took effect before you repeat it" : ""));
         }

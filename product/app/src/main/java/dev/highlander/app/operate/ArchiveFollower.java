@@ -92,7 +92,7 @@ final class ArchiveFollower {
         request.put("since", since.minus(CLOCK_SKEW).toString());
         try {
             return console.get("api/archived-logs/" + workload, request);
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() != 404) {
                 throw e;
             }

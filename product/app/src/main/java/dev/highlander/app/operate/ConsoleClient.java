@@ -38,21 +38,6 @@ final class ConsoleClient implements AutoCloseable {
     private final Connector connector;
     private @Nullable Connection connection;
 
-    /** An error response from the console, with its message. */
-    static final class RefusedException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-        private final int code;
-
-        RefusedException(int code, String message) {
-            super(message, null, false, false);
-            this.code = code;
-        }
-
-        int code() {
-            return code;
-        }
-    }
-
     /** Finds a console. */
     interface Connector extends AutoCloseable {
         /** Throws {@link UserError} if there is none. */
@@ -90,7 +75,7 @@ final class ConsoleClient implements AutoCloseable {
             if (status == 401) {
                 throw new UserError(error + "; give it with --token-file FILE, or in HIGHLANDER_TOKEN");
             }
-            throw new RefusedException(status, error);
+            throw new ConsoleException(status, error);
         }
     }
 

@@ -35,7 +35,7 @@ public abstract class ConsoleCommand implements Callable<Integer> {
             int code = ask(console);
             out().flush();
             return code;
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() == 400 || e.code() == 403 || e.code() == 404) {
                 throw new UserError(String.valueOf(e.getMessage()));
             }

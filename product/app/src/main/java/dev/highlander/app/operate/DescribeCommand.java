@@ -63,7 +63,7 @@ public final class DescribeCommand extends ConsoleCommand {
             if (!outage.isEmpty()) {
                 document.set(Description.EXPECTED_OUTAGE, outage);
             }
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             document.set(Description.EXPECTED_OUTAGE, Json.tree(OutageEstimate
                     .unknown(e.code() == 404 ? "the controller is too old to tell" : String.valueOf(e.getMessage()))));
         }

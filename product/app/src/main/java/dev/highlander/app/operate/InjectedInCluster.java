@@ -12,12 +12,14 @@ import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.WorkloadInspection;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.guard.outage.OutageReader;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Timestamps;
@@ -51,14 +53,14 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
         String bare = name.substring(name.indexOf('/') + 1);
         List<HasMetadata> found = Stream.of(Deployment.class, StatefulSet.class, CronJob.class)
                 .<HasMetadata>flatMap(type -> named(type, namespace, bare).stream())
-                .filter(object -> new MarkedObject(object).workload().isEmpty() && !InjectedWorkload.isStandby(object))
-                .filter(object -> InjectedWorkload.keyOf(object)
+                .filter(object -> new MarkedObject(object).workload().isEmpty() && !InjectedMarks.isStandby(object))
+                .filter(object -> InjectedMarks.keyOf(object)
                         .filter(key -> prefix.isEmpty() || prefix.get().type().equals(key.kind().type()))
                         .filter(key -> choice.kind == null || choice.kind.name().equals(key.kind().type())).isPresent())
                 .toList();
         if (found.size() > 1) {
             throw new UserError(found.size() + " workloads are called " + name + ": "
-                    + found.stream().map(object -> InjectedWorkload.keyOf(object).orElseThrow().toString())
+                    + found.stream().map(object -> InjectedMarks.keyOf(object).orElseThrow().toString())
                             .collect(Collectors.joining(", "))
                     + "; choose one by its namespace or kind");
         }
@@ -68,7 +70,7 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
     /** What a console would send as the workload's detail. Its timeline has what the Lease still shows. */
     JsonNode detail(InjectedWorkload workload) {
         Optional<LeaseRecord> lease = new ApiReader(client).lease(workload.key().namespace(),
-                InjectedWorkload.leaseName(workload.key()));
+                InjectedMarks.leaseName(workload.key()));
         Instant now = clock.instant();
         WorkloadReport report = workload.report(name -> new ApiReader(client).lease(workload.key().namespace(), name)
                 .map(record -> LeaseView.at(record, now)), now);
@@ -85,17 +87,17 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
                         new InstalledControllers(client, Optional.empty()).of(pod)))
                 .ifPresent(estimate -> document.set(Description.EXPECTED_OUTAGE, Json.tree(estimate.document())));
         return document.setAll((ObjectNode) Json.tree(WorkloadDetails.of(view,
-                workload.inspection(report, HolderHistory.ofLease(lease, now)), "",
+                WorkloadInspection.ofInjected(report, workload.pods(), HolderHistory.ofLease(lease, now)), "",
                 about -> events(workload.key().namespace(), about), Optional.empty())));
     }
 
     private InjectedWorkload read(HasMetadata object) {
-        WorkloadKey key = InjectedWorkload.keyOf(object).orElseThrow();
+        WorkloadKey key = InjectedMarks.keyOf(object).orElseThrow();
         return new InjectedWorkload(key, Optional.of(object),
                 client.pods().inNamespace(key.namespace()).list().getItems().stream()
-                        .filter(pod -> InjectedWorkload.keyOf(pod).equals(Optional.of(key))).toList(),
+                        .filter(pod -> InjectedMarks.keyOf(pod).equals(Optional.of(key))).toList(),
                 named(Deployment.class, Optional.of(key.namespace()), key.name() + StandbyObject.SUFFIX).stream()
-                        .map(HasMetadata.class::cast).filter(InjectedWorkload::isStandby).findFirst());
+                        .map(HasMetadata.class::cast).filter(InjectedMarks::isStandby).findFirst());
     }
 
     private <T extends HasMetadata> List<T> named(Class<T> type, Optional<String> namespace, String name) {

@@ -107,7 +107,7 @@ public final class LogsCommand extends ConsoleCommand {
                 print(console, first);
             }
             return ExitCode.OK;
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() == 404) {
                 throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
             }
@@ -141,7 +141,7 @@ public final class LogsCommand extends ConsoleCommand {
                 }
                 begun = true;
                 waiting = false;
-            } catch (IOException | UserError | ConsoleClient.RefusedException e) {
+            } catch (IOException | UserError | ConsoleException e) {
                 if (!isTransient(e, begun)) {
                     throw e;
                 }
@@ -157,7 +157,7 @@ public final class LogsCommand extends ConsoleCommand {
 
     /** Whether a failure may be transient. An unreachable controller counts only if it has responded before. */
     private static boolean isTransient(Exception failure, boolean begun) {
-        return failure instanceof ConsoleClient.RefusedException refused
+        return failure instanceof ConsoleException refused
                 ? refused.code() == CONFLICT || refused.code() >= 500
                 : begun;
     }

@@ -62,7 +62,7 @@ public abstract class OrderCommand extends ConsoleCommand {
                 if (code != ExitCode.OK) {
                     return code;
                 }
-            } catch (ConsoleClient.RefusedException e) {
+            } catch (ConsoleException e) {
                 if (e.code() == 404) {
                     throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
                 }
@@ -200,7 +200,7 @@ public abstract class OrderCommand extends ConsoleCommand {
             JsonNode workload;
             try {
                 workload = console.get("api/workloads/" + name + "/detail", choice.query(name));
-            } catch (ConsoleClient.RefusedException e) {
+            } catch (ConsoleException e) {
                 if (e.code() == HttpURLConnection.HTTP_FORBIDDEN) {
                     return; // A controller that knows the role run also checks parameters.
                 }

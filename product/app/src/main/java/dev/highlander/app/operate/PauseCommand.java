@@ -60,7 +60,7 @@ public abstract class PauseCommand extends ConsoleCommand {
         }
         try {
             return send(console, "api/workloads/" + name + "/", choice.query(name));
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() != 404) {
                 throw e;
             }
@@ -74,7 +74,7 @@ public abstract class PauseCommand extends ConsoleCommand {
         query.putAll(parameters());
         try {
             return console.order(prefix + spec.name(), spec.name(), query).path("message").asText();
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() == 405) {
                 throw new UserError("the controller is too old for this command; upgrade it");
             }
@@ -89,7 +89,7 @@ public abstract class PauseCommand extends ConsoleCommand {
             try {
                 return onLeases(pauses, key, pauses.leasesOf(key));
             } catch (IOException e) {
-                throw new ConsoleClient.RefusedException(409,
+                throw new ConsoleException(409,
                         "cannot " + spec.name() + " " + key + ": " + e.getMessage());
             }
         });

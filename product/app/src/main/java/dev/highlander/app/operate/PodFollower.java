@@ -86,7 +86,7 @@ final class PodFollower {
         request.putAll(Map.of("pod", pod, "previous", Boolean.toString(samePod)));
         try {
             tail.printNew(console.text(path, request).body(), end);
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() != HttpURLConnection.HTTP_CONFLICT) {
                 throw e;
             }

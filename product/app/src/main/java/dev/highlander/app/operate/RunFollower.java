@@ -67,7 +67,7 @@ final class RunFollower {
                     return run;
                 }
                 failures = 0;
-            } catch (IOException | UserError | ConsoleClient.RefusedException e) {
+            } catch (IOException | UserError | ConsoleException e) {
                 if (++failures >= MAX_FAILURES) {
                     throw new UserError("the result of run " + name + " is unknown: " + e.getMessage());
                 }
@@ -86,7 +86,7 @@ final class RunFollower {
                 Map.of("attempt", Integer.toString(number), "timestamps", "true", "sinceTime", tail.from().orElse("")));
         try {
             tail.printNew(console.text("api/logs/" + workload, request).body());
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             // While the attempt runs, the next poll asks again.
             if (attempt.result().hasEnded()) {
                 err.println("highlander: " + e.getMessage());

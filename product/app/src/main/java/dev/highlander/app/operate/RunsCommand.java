@@ -93,7 +93,7 @@ public final class RunsCommand extends ConsoleCommand {
             throws IOException, InterruptedException {
         try {
             return console.get(path, query);
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             String error = String.valueOf(e.getMessage());
             if (e.code() != 404) {
                 throw e;

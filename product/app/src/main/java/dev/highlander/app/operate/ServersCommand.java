@@ -190,9 +190,9 @@ public final class ServersCommand extends ConsoleCommand {
             out().println("server " + name + " is drained");
         }
 
-        private ConsoleClient.RefusedException failure(String reason) {
+        private ConsoleException failure(String reason) {
             out().flush();
-            return new ConsoleClient.RefusedException(HttpURLConnection.HTTP_CONFLICT, "server " + name + " " + reason);
+            return new ConsoleException(HttpURLConnection.HTTP_CONFLICT, "server " + name + " " + reason);
         }
 
         private static boolean stays(JsonNode program) {
@@ -245,7 +245,7 @@ public final class ServersCommand extends ConsoleCommand {
             out().println(response.path("message").asText());
             if (forceFailover && !response.path("forceFailover").asBoolean()) {
                 out().flush();
-                throw new ConsoleClient.RefusedException(HttpURLConnection.HTTP_CONFLICT,
+                throw new ConsoleException(HttpURLConnection.HTTP_CONFLICT,
                         "no failover was forced, which needs version 0.10.0 or later; repeat this on an upgraded server");
             }
             return ExitCode.OK;

@@ -44,7 +44,7 @@ public final class SignalCommand extends ConsoleCommand {
         try {
             out().println(console.order("api/workloads/" + name + "/signal", "signal", query).path("message").asText());
             return ExitCode.OK;
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() == HttpURLConnection.HTTP_BAD_METHOD) {
                 throw new UserError("signals need controllers of version 0.10.0 or later");
             }

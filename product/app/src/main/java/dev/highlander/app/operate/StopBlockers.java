@@ -54,7 +54,7 @@ record StopBlockers(ConsoleClient console) {
                 blockers.add(blocker.asText());
             }
             return String.join("; ", blockers);
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             return e.code() == HttpURLConnection.HTTP_NOT_FOUND
                     ? "only `highlander up` of version 0.9.0 or later can tell"
                     : String.valueOf(e.getMessage());

@@ -46,7 +46,7 @@ public final class SwitchoverCommand extends ConsoleCommand {
         try {
             out().println(console.order("api/workloads/" + name + "/switchover", "switchover", query).path("message")
                     .asText());
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() != 404) {
                 throw e;
             }
@@ -61,7 +61,7 @@ public final class SwitchoverCommand extends ConsoleCommand {
             return workload.key() + ": "
                     + Switchover.request(cluster.client(), workload.pods(), Optional.ofNullable(successor));
         } catch (Switchover.ImpossibleException | IOException e) {
-            throw new ConsoleClient.RefusedException(409, workload.key() + " cannot switch over: " + e.getMessage());
+            throw new ConsoleException(409, workload.key() + " cannot switch over: " + e.getMessage());
         }
     }
 }

@@ -50,7 +50,7 @@ final class WaitOptions {
                 awaited.add(
                         new Awaited(name, query, new OrderProgress(order, JSON.treeToValue(rollout, Rollout.class))));
             }
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             if (e.code() != HttpURLConnection.HTTP_NOT_FOUND) {
                 throw e;
             }
@@ -76,7 +76,7 @@ final class WaitOptions {
                             failed |= workload.progress.hasFailed();
                             printResult(workload, out, err);
                         }
-                    } catch (IOException | UserError | ConsoleClient.RefusedException e) {
+                    } catch (IOException | UserError | ConsoleException e) {
                         workload.progress.unknown(String.valueOf(e.getMessage()));
                     }
                 }

@@ -31,7 +31,7 @@ public final class Watch {
             try {
                 look.look();
                 lost = false;
-            } catch (UserError | ConsoleClient.RefusedException e) {
+            } catch (UserError | ConsoleException e) {
                 if (!lost) {
                     err.println("highlander: " + e.getMessage() + "; retrying");
                     err.flush();

@@ -60,7 +60,7 @@ final class WorkloadChoice {
                 throw new UserError("'" + name + "' is ambiguous here; write it as NAMESPACE/" + name);
             }
             return detail;
-        } catch (ConsoleClient.RefusedException e) {
+        } catch (ConsoleException e) {
             String error = String.valueOf(e.getMessage());
             if (error.endsWith("/detail") || error.startsWith("expected the name of a workload")) {
                 throw new UserError(

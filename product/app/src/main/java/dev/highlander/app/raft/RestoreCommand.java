@@ -2,7 +2,7 @@ package dev.highlander.app.raft;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.RaftRecovery;
@@ -98,7 +98,7 @@ final class RestoreCommand implements Callable<Integer> {
         String problem;
         try (KubernetesClient client = Clusters.connect(Optional.ofNullable(kubeconfig),
                 Optional.ofNullable(context))) {
-            Epoch highest = new KubernetesFence(client, namespace, group).highest(SingletonController.lease(group))
+            Epoch highest = new KubernetesFence(client, namespace, group).highest(OwnershipStores.leaderLease(group))
                     .toCompletableFuture().get(FENCE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (highest.isAfter(Epoch.NONE)) {
                 return highest;

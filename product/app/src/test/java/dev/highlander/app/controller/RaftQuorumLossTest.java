@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three controllers' stores with logs in memory, and a shared fence. */
 @Tag("integration")
 class RaftQuorumLossTest {
-    private static final LeaseName LEASE = SingletonController.lease("default");
+    private static final LeaseName LEASE = OwnershipStores.leaderLease("default");
 
     @AutoClose
     private final SystemTime time = new SystemTime("test-time");

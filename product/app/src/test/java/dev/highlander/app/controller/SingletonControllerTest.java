@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class SingletonControllerTest {
-    private static final LeaseName LEASE = SingletonController.lease("default");
+    private static final LeaseName LEASE = OwnershipStores.leaderLease("default");
 
     private final TestCluster cluster = TestCluster.start();
     private final SystemTime time = new SystemTime("test-time");

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Main;
 import dev.highlander.app.controller.Definitions;
-import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.resources.config.ConfigReader;
@@ -61,7 +61,7 @@ class DoctorTest {
     void aCorrectSetUpPassesAndIsNotModified() throws Exception {
         Definitions.install(cluster.client(), CustomResources.GROUP);
         new KubernetesFence(cluster.client(), "default", "default")
-                .raise(SingletonController.lease("default"), HolderId.of("a", "1"), new Epoch(3)).toCompletableFuture()
+                .raise(OwnershipStores.leaderLease("default"), HolderId.of("a", "1"), new Epoch(3)).toCompletableFuture()
                 .join();
         List<ConfigMap> before = cluster.client().configMaps().inNamespace("default").list().getItems();
 

@@ -2,7 +2,7 @@ package dev.highlander.app.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.guard.inject.InjectOptions;
 import dev.highlander.workloads.internal.guard.inject.Injector;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
@@ -41,7 +41,7 @@ class AgentOptionsTest {
     @Test
     void nonReleaseBuildAdvisesPassingAnImage() {
         InjectOptions.Agent agent = CommandLine.populateCommand(new AgentOptions()).checked(system, warnings::add);
-        assertThat(agent.image()).isEqualTo(GuardSettings.DEFAULT_IMAGE);
+        assertThat(agent.image()).isEqualTo(WorkloadSettings.DEFAULT_GUARD_IMAGE);
         assertThat(agent.architectures()).isEmpty();
         assertThat(warnings).singleElement().asString().contains("pass --image IMAGE");
     }

@@ -67,18 +67,6 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         this(cron, runs, pods, history, interrupted, now, defaultZone, Set.of());
     }
 
-    /** Whether the leader starts this CronJob's Jobs. Kubernetes does until the leader has taken it over. */
-    public static boolean isScheduledByLeader(CronJob cron) {
-        return !new MarkedObject(cron).annotation(Marks.SUSPENDED).isEmpty();
-    }
-
-    /** Whether the workload is suspended. */
-    public static boolean isSuspended(CronJob cron) {
-        return isScheduledByLeader(cron)
-                ? new MarkedObject(cron).annotation(Marks.SUSPENDED).equals("true")
-                : Boolean.TRUE.equals(cron.getSpec().getSuspend());
-    }
-
     /** When the next run that is not due yet starts: its scheduled time, plus the {@link #delay}. */
     public Optional<Instant> nextTime() {
         if (history.schedule().expression().isEmpty()) {
@@ -164,7 +152,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
             if (!run.held() || run.deleting() || run.isStopRequested() || indexed.successor(run) != null) {
                 continue;
             }
-            if (!run.waitsInBacklog() || !isSuspended(cron)) {
+            if (!run.waitsInBacklog() || !RunPolicy.isSuspended(cron)) {
                 waiting.add(run);
             }
         }
@@ -247,7 +235,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The schedule to follow, without a position. */
     RunHistory.Schedule wantedSchedule() {
-        return new RunHistory.Schedule(isSuspended(cron) ? "" : cron.getSpec().getSchedule(),
+        return new RunHistory.Schedule(RunPolicy.isSuspended(cron) ? "" : cron.getSpec().getSchedule(),
                 requireNonNullElse(cron.getSpec().getTimeZone(), ""), "", "");
     }
 
@@ -270,7 +258,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     }
 
     boolean suspended() {
-        return isSuspended(cron);
+        return RunPolicy.isSuspended(cron);
     }
 
     CronJobStatus status() {

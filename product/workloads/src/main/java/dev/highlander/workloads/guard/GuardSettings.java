@@ -17,9 +17,6 @@ import java.util.Optional;
  */
 public record GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work,
         String image, Optional<SharedStore> store, Duration outageTolerance) {
-    /** The name that {@code highlander image} gives the image unless it is told another. */
-    public static final String DEFAULT_IMAGE = "k8-highlander:0.11.0-SNAPSHOT";
-
     /** With the default outage tolerance. */
     public GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work,
             String image, Optional<SharedStore> store) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Adds agent and gate to a pod, and reads from a pod how it is guarded. */
 public final class GuardedPod {
     /** The name of the agent's container. */
-    public static final String AGENT = GuardTemplate.AGENT;
+    public static final String AGENT = PodContainers.AGENT;
     private static final String ARCHITECTURE = "kubernetes.io/arch";
     private static final int SECONDS_TO_NOTICE_EXIT = 5;
 
@@ -200,7 +200,7 @@ public final class GuardedPod {
     /** The agent and the installer. */
     private static List<Container> findOwnContainers(PodSpec pod) {
         return pod.getInitContainers().stream()
-                .filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
+                .filter(container -> PodContainers.OWN_CONTAINERS.contains(container.getName()))
                 .toList();
     }
 

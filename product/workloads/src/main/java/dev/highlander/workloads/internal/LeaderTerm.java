@@ -254,7 +254,7 @@ public final class LeaderTerm implements AutoCloseable {
             enqueue(owner.get());
             enqueueGuard(owner.get());
         } else if (context.settings.everyNamespace() || context.settings.namespace().equals(namespace)) {
-            InjectedWorkload.keyOf(namespace, lease.substring(namespace.length() + 1)).ifPresent(queue::enqueue);
+            InjectedMarks.keyOf(namespace, lease.substring(namespace.length() + 1)).ifPresent(queue::enqueue);
         }
     }
 

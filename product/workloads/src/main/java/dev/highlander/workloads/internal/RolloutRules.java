@@ -14,6 +14,7 @@ import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
 import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.desired.Overrides;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
@@ -63,7 +64,7 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
 
     private Rollout ofCronJob() {
         CronState cron = CronStrategy.state(snapshot).orElse(null);
-        if (cron == null || CronState.isSuspended(cron.cron()) != isSuspended()) {
+        if (cron == null || RunPolicy.isSuspended(cron.cron()) != isSuspended()) {
             return in(State.Pending, "the leader has not applied the order; " + describeStatus());
         }
         if (!isSuspended()) {

@@ -106,7 +106,7 @@ public record MarkedObject(HasMetadata object) {
             case StatefulSet _ -> Optional.of(WorkloadKind.PERSISTENT);
             case Service _ -> Optional.of(WorkloadKind.PERSISTENT);
             case CronJob _ -> Optional.of(WorkloadKind.CRON_JOB);
-            case Pod pod when pod.getMetadata().getName().equals(Renderer.podName(app)) ->
+            case Pod pod when pod.getMetadata().getName().equals(Marks.podName(app)) ->
                 Optional.of(WorkloadKind.PROCESS);
             default -> owners().stream().flatMap(owner -> ofOwner(owner.getKind()).stream()).findFirst();
         };

@@ -1,7 +1,11 @@
 package dev.highlander.workloads.render;
 
 import dev.highlander.guard.internal.pod.FlatTemplate;
-import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
+import dev.highlander.resources.Guard;
+import dev.highlander.resources.WorkloadKey;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 
 /** Labels and annotations by which objects are found, told apart and fenced. The first four and the shutdown mark are a contract. */
@@ -45,6 +49,8 @@ public final class Marks {
 
     /** Annotation of pods: the name of the main container, where that is not {@code main}. */
     public static final String MAIN_CONTAINER = "highlander.plexobject.io/main-container";
+    /** The name of the workload's own container, unless its template gives another. */
+    public static final String DEFAULT_MAIN_CONTAINER = "main";
     /** Annotation of pods: a digest of what the main container runs, which identifies it under any workload name. */
     public static final String PROGRAM = FlatTemplate.PROGRAM;
     /** Annotation: a digest of the pod template that an object was rendered with. */
@@ -56,11 +62,11 @@ public final class Marks {
     /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
     public static final String SUSPENDED = "highlander.plexobject.io/suspended";
     /** Annotation of CronJobs: {@code All} if every missed time is run. */
-    public static final String CATCH_UP = RunPolicy.CATCH_UP_ANNOTATION;
+    public static final String CATCH_UP = "highlander.plexobject.io/catch-up";
     /** Label of CronJobs: the workload's {@code concurrencyGroup}. */
-    public static final String GROUP = RunPolicy.GROUP_LABEL;
+    public static final String GROUP = "highlander.plexobject.io/concurrency-group";
     /** Annotation of CronJobs: by how many seconds {@code jitter} delays their runs. */
-    public static final String DELAY = RunPolicy.DELAY_ANNOTATION;
+    public static final String DELAY = "highlander.plexobject.io/delay-seconds";
     /** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
     public static final String ORPHANED = "highlander.plexobject.io/orphaned";
     /** Annotation of custom resources: the uid that the leader has claimed. A restored copy has another. */
@@ -90,5 +96,20 @@ public final class Marks {
     /** Whether a label or annotation is written by the controller itself, not taken from a workload. */
     public static boolean isMark(String name) {
         return OURS.contains(name) || name.startsWith(DOMAIN);
+    }
+
+    /** The name of a process's pod. */
+    public static String podName(String workload) {
+        return workload + "-pod";
+    }
+
+    /** Every name that a pod of a process can have; without standbys it has the first. */
+    public static List<String> podNames(WorkloadKey process) {
+        String first = podName(process.name());
+        List<String> names = new ArrayList<>(List.of(first));
+        for (int number = 2; number <= Guard.MOST_STANDBYS + 1; number++) {
+            names.add(first + "-" + number);
+        }
+        return Collections.unmodifiableList(names);
     }
 }

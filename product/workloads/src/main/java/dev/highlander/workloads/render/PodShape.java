@@ -45,8 +45,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The pod that a workload's template describes: the part that all kinds share. */
 final class PodShape {
-    /** The name of the workload's own container. */
-    static final String MAIN = "main";
     private static final JsonMapper KUBERNETES = new JsonMapper();
 
     private final WorkloadKey key;
@@ -138,7 +136,7 @@ final class PodShape {
     }
 
     private Container renderMain() {
-        String name = template.mainContainer().map(Container::getName).orElse(MAIN);
+        String name = template.mainContainer().map(Container::getName).orElse(Marks.DEFAULT_MAIN_CONTAINER);
         Script script = template.script().orElse(null);
         ContainerBuilder main = new ContainerBuilder()
                 .withName(name)

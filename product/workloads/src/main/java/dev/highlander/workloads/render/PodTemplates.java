@@ -32,7 +32,7 @@ public final class PodTemplates {
 
     /** The main container. */
     public static Container main(PodTemplateSpec pod) {
-        String name = annotation(pod, Marks.MAIN_CONTAINER).orElse(PodShape.MAIN);
+        String name = annotation(pod, Marks.MAIN_CONTAINER).orElse(Marks.DEFAULT_MAIN_CONTAINER);
         List<Container> containers = pod.getSpec().getContainers();
         return containers.stream().filter(container -> name.equals(container.getName())).findFirst()
                 .orElseGet(containers::getFirst);

@@ -70,15 +70,10 @@ public final class Renderer {
         Map<String, String> labels = new TreeMap<>(template.getMetadata().getLabels());
         labels.put(Marks.CONTROLLER_ID, identity.controllerId());
         Pod pod = new Pod();
-        pod.setMetadata(new ObjectMetaBuilder(template.getMetadata()).withName(podName(key.name()))
+        pod.setMetadata(new ObjectMetaBuilder(template.getMetadata()).withName(Marks.podName(key.name()))
                 .withNamespace(key.namespace())
                 .withLabels(labels).build());
         pod.setSpec(template.getSpec());
         return pod;
-    }
-
-    /** The name of a process's pod. */
-    public static String podName(String workload) {
-        return workload + "-pod";
     }
 }

@@ -35,7 +35,7 @@ final class TemplateMerge {
         }
         mergeObject(pod, overlay);
         String main = shortFields.getSpec().getContainers().getFirst().getName();
-        if (!main.equals(PodShape.MAIN)) {
+        if (!main.equals(Marks.DEFAULT_MAIN_CONTAINER)) {
             pod.withObject("/metadata/annotations").put(Marks.MAIN_CONTAINER, main);
         }
         return JSON.convertValue(pod, PodTemplateSpec.class);

@@ -2,19 +2,13 @@ package dev.highlander.workloads.internal.guard.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.schema.Spans;
-import dev.highlander.workloads.WorkloadInspection;
 import dev.highlander.workloads.WorkloadReport;
-import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
@@ -27,7 +21,6 @@ import dev.highlander.workloads.internal.guard.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.internal.pipeline.status.GuardedStatus;
-import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
@@ -49,7 +42,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,49 +58,6 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         Optional<HasMetadata> standby) {
     /** The entry of a report's details that only injected workloads have. */
     public static final String DETAIL = "injected";
-    private static final Map<WorkloadKind, String> KINDS = Map.of(WorkloadKind.SERVICE, "Deployment",
-            WorkloadKind.PERSISTENT, "StatefulSet", WorkloadKind.CRON_JOB, "CronJob");
-
-    /** Whether an object holds the standbys of another, and so is no workload of its own. */
-    public static boolean isStandby(HasMetadata object) {
-        return new MarkedObject(object).label(StandbyObject.LABEL).equals("true");
-    }
-
-    /** The workload that a guarded pod, or an object with a guarded or labelled template, belongs to by the name of its Lease. */
-    public static Optional<WorkloadKey> keyOf(HasMetadata object) {
-        String namespace = object.getMetadata().getNamespace();
-        if (InjectedMarks.hasGuardLabel(object)) {
-            WorkloadKind kind = object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT;
-            return Optional.of(new WorkloadKey(kind, namespace, object.getMetadata().getName()));
-        }
-        Optional<PodSpec> pod = PodTemplates.of(object).map(PodTemplateSpec::getSpec);
-        Optional<String> lease = pod.flatMap(spec -> OrdinalLeases.lease(spec, 0));
-        return lease.flatMap(name -> keyOf(namespace, name));
-    }
-
-    public static Optional<WorkloadKey> keyOf(String namespace, String lease) {
-        for (WorkloadKind kind : KINDS.keySet()) {
-            String prefix = leaseName(new WorkloadKey(kind, namespace, ""));
-            if (!lease.startsWith(prefix)) {
-                continue;
-            }
-            String name = lease.substring(prefix.length());
-            if (kind == WorkloadKind.PERSISTENT) {
-                // A StatefulSet's name has no dot, so what follows one is an ordinal.
-                name = name.replaceFirst("\\.[0-9]+$", "");
-            }
-            return Optional.of(new WorkloadKey(kind, namespace, name));
-        }
-        return Optional.empty();
-    }
-
-    public static String leaseName(WorkloadKey key) {
-        return GuardSettings.name(kindOf(key).toLowerCase(Locale.ROOT), key.name());
-    }
-
-    static String kindOf(WorkloadKey key) {
-        return KINDS.getOrDefault(key.kind(), "");
-    }
 
     /** Whether the object is guarded, or a guarded pod is left. */
     public boolean exists() {
@@ -148,7 +97,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 .withWarning(sharedLeaseWarning());
         GuardedStatus guarded = new GuardedStatus(key.kind(), pods, guard, previous, seen.now());
         WorkloadStatus status = guarded.addTo(withoutGuard, coverage);
-        String origin = (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/"
+        String origin = (isLabelled() ? "labelled " : "injected ") + InjectedMarks.kindOf(key) + " " + key.namespace() + "/"
                 + key.name();
         return new WorkloadReport(key, origin, status, collectDetails(status));
     }
@@ -209,11 +158,6 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
             return finished ? requireNonNullElse(status.getReadyReplicas(), 0) : 0;
         }
         return 0;
-    }
-
-    public WorkloadInspection inspection(WorkloadReport report, HolderHistory.Known holders) {
-        return new WorkloadInspection(report, Optional.empty(), pods, Optional.empty(), RunHistory.EMPTY.lastExit(),
-                holders);
     }
 
     /** What its object and its pods suggest, unless the guard has a fault or is stuck. */
@@ -360,7 +304,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     private Map<String, Object> collectSettings() {
         Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("kind", kindOf(key));
+        settings.put("kind", InjectedMarks.kindOf(key));
         if (object.isEmpty()) {
             return settings;
         }
@@ -392,7 +336,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     private boolean isGuarded() {
-        return object.isPresent() && keyOf(object.get()).isPresent();
+        return object.isPresent() && InjectedMarks.keyOf(object.get()).isPresent();
     }
 
     private boolean isLabelled() {

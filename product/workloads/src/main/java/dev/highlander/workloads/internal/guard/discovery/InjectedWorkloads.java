@@ -147,9 +147,9 @@ public final class InjectedWorkloads implements AutoCloseable {
         List<HasMetadata> owners = objects.stream()
                 .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
         return new InjectedWorkload(key,
-                owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
+                owners.stream().filter(object -> !InjectedMarks.isStandby(object)).findFirst(),
                 pods.byIndex(BY_KEY, key.toString()),
-                owners.stream().filter(InjectedWorkload::isStandby).findFirst());
+                owners.stream().filter(InjectedMarks::isStandby).findFirst());
     }
 
     private <T extends HasMetadata> Informer<T> watch(Class<T> type) {
@@ -193,7 +193,7 @@ public final class InjectedWorkloads implements AutoCloseable {
         if (!isOurs(object)) {
             return List.of();
         }
-        return InjectedWorkload.keyOf(object).or(() -> switch (object) {
+        return InjectedMarks.keyOf(object).or(() -> switch (object) {
             case Deployment _ -> ownerOf(object).or(
                     () -> Optional
                             .of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName())));
@@ -205,11 +205,11 @@ public final class InjectedWorkloads implements AutoCloseable {
 
     /** The workload of a barrier. */
     private static Optional<WorkloadKey> ownerOf(HasMetadata helper) {
-        return InjectedWorkload.keyOf(helper.getMetadata().getNamespace(),
+        return InjectedMarks.keyOf(helper.getMetadata().getNamespace(),
                 new MarkedObject(helper).annotation(InjectedMarks.LEASE));
     }
 
     private static String lease(WorkloadKey key) {
-        return key.namespace() + "/" + InjectedWorkload.leaseName(key);
+        return key.namespace() + "/" + InjectedMarks.leaseName(key);
     }
 }

@@ -8,7 +8,6 @@ import dev.highlander.resources.GuardRules;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
-import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.report.PodFacts;
@@ -38,7 +37,7 @@ public final class StuckGuard {
             return Optional.empty();
         }
         return ImagePins.unpullable(pod).stream()
-                .filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName())).findFirst()
+                .filter(container -> PodContainers.OWN_CONTAINERS.contains(container.getName())).findFirst()
                 .map(container -> "its node cannot pull " + container.getImage() + ", which may need imagePullSecrets")
                 .or(() -> GuardRules.of(pod.getSpec()).stream().findFirst()
                         .map(obstacle -> "admission has set " + obstacle.field() + ", and the gate must be PID 1"))
@@ -81,7 +80,7 @@ public final class StuckGuard {
     /** Empty if the failure is the program's own. */
     private static Optional<String> causeOfFailure(Container container) {
         String fails = "container " + container.getName() + " keeps failing";
-        if (GuardTemplate.OWN_CONTAINERS.contains(container.getName())) {
+        if (PodContainers.OWN_CONTAINERS.contains(container.getName())) {
             return Optional.of(fails + ", and its log says why");
         }
         return container.getCommand().stream().findFirst()

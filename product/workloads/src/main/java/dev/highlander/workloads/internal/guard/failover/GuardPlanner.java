@@ -8,7 +8,6 @@ import dev.highlander.workloads.internal.guard.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.guard.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
-import dev.highlander.workloads.internal.kinds.process.PodPlanner;
 import dev.highlander.workloads.internal.pipeline.plan.SchedulingGate;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -94,7 +93,7 @@ public final class GuardPlanner {
         List<Pod> pods = snapshot.target().pods();
         return GuardPlan.of(pods.stream()
                 .filter(pod -> SchedulingGate.isWaiting(pod) && !snapshot.volumes().holdBack(pod)
-                        && !UnguardedWriters.delay(pod, pods, PodPlanner.SLOW_NODE, snapshot.now()))
+                        && !UnguardedWriters.delay(pod, pods, UnguardedWriters.SLOW_NODE, snapshot.now()))
                 .map(GuardAction.OpenGate::new).toList());
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.guard.failover;
 
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.workloads.internal.guard.failover.lease.Timings;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.ApiWriter;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
@@ -39,7 +40,7 @@ public record MarkerCleaner(ApiReader reader, ApiWriter writer, Holds holds, Ins
     }
 
     private Outcome placeholder(Pod placeholder, String silentNode) {
-        if (placeholder.getSpec().getNodeName() == null && reader.isNodeLost(silentNode)) {
+        if (placeholder.getSpec().getNodeName() == null && NodeView.isLost(reader.node(silentNode))) {
             return Outcome.again(Timings.SLOW_POLL);
         }
         writer.forceDeleteGuarded(placeholder);

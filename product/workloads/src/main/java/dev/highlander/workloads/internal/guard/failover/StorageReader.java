@@ -3,8 +3,8 @@ package dev.highlander.workloads.internal.guard.failover;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.Volumes;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.guard.storage.LateWrites;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.internal.guard.storage.PodVolume;
@@ -85,7 +85,7 @@ public record StorageReader(ClusterReads reads, VolumeClassifier classifier) {
         Set<String> names = new HashSet<>(LateWrites.namedIn(pod));
         Optional<WorkloadKey> declared = new MarkedObject(pod).workload();
         declared.ifPresent(key -> names.addAll(acceptedBy(CustomResources.GROUP, key.kind().plural(), key)));
-        declared.or(() -> InjectedWorkload.keyOf(pod)).ifPresent(key -> names.addAll(switch (key.kind()) {
+        declared.or(() -> InjectedMarks.keyOf(pod)).ifPresent(key -> names.addAll(switch (key.kind()) {
             case PROCESS -> Set.of();
             case SERVICE -> acceptedBy("apps", "deployments", key);
             case PERSISTENT -> acceptedBy("apps", "statefulsets", key);

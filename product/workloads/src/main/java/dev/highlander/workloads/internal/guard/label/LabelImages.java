@@ -1,10 +1,10 @@
 package dev.highlander.workloads.internal.guard.label;
 
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.guard.inject.LabelInjector;
 import dev.highlander.workloads.internal.guard.inject.ManifestException;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -47,11 +47,11 @@ record LabelImages(LeaderApi leader, Resolver resolver, LabelRecords records, Ma
     /** Deletes a pod that cannot pull an image, if its replacement will get another. */
     void replaceIfPruned(Pod pod) throws IOException {
         for (Container container : ImagePins.unpullable(pod)) {
-            boolean outdated = GuardTemplate.OWN_CONTAINERS.contains(container.getName())
+            boolean outdated = PodContainers.OWN_CONTAINERS.contains(container.getName())
                     ? ImagePins.differ(container.getImage(), resolver.settings().guardImage())
                     : hasOtherDigest(container);
             // The pod of a lost node is for the failover to remove, which knows its volumes.
-            if (outdated && !leader.reader().isNodeLost(pod.getSpec().getNodeName())) {
+            if (outdated && !NodeView.isLost(leader.reader().node(pod.getSpec().getNodeName()))) {
                 leader.api().delete(pod);
                 leader.events().warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                         + ": it cannot pull " + container.getImage() + ", and its replacement gets a newer image");

@@ -163,7 +163,7 @@ public final class LabelReconciler implements AutoCloseable {
             return Outcome.again(SOON);
         }
         InjectedWorkload workload = workloads.get(key).orElse(null);
-        WorkloadRecord record = stored.get(key.namespace() + "/" + InjectedWorkload.leaseName(key));
+        WorkloadRecord record = stored.get(key.namespace() + "/" + InjectedMarks.leaseName(key));
         State state = states.computeIfAbsent(key, _ -> new State());
         Duration unchanged = state.unused.observe(record == null ? "" : record.getMetadata().getResourceVersion(),
                 workload == null);
@@ -285,7 +285,7 @@ public final class LabelReconciler implements AutoCloseable {
     /** Unlike a Lease's name, that of a record has no ordinal, even if it ends with a dot and a number. */
     private static List<WorkloadKey> keysOf(WorkloadRecord record) {
         String name = record.getMetadata().getName();
-        return InjectedWorkload.keyOf(record.getMetadata().getNamespace(), name).stream()
+        return InjectedMarks.keyOf(record.getMetadata().getNamespace(), name).stream()
                 .map(key -> new WorkloadKey(key.kind(), key.namespace(), name.split("\\.", 3)[2])).toList();
     }
 

@@ -9,7 +9,7 @@ import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.UpdateStrategy;
 import dev.highlander.resources.Workload;
 import dev.highlander.workloads.internal.guard.inject.ManifestObject;
-import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
+import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.provision.QuotaExcess;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.render.MarkedObject;
@@ -63,7 +63,7 @@ record UpdateQuota(KubernetesApi api, String tenant, Workload workload) {
         }
         return new PodBuilder(pod).editSpec()
                 .removeMatchingFromInitContainers(
-                        container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
+                        container -> PodContainers.OWN_CONTAINERS.contains(container.getName()))
                 .endSpec().build();
     }
 }

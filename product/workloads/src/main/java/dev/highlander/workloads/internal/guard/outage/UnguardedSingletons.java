@@ -10,11 +10,11 @@ import dev.highlander.workloads.internal.guard.outage.NodeLoss.Outcome;
 import dev.highlander.workloads.internal.guard.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.guard.outage.OutagePart.Rest;
+import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.guard.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.guard.storage.PodStorage;
 import dev.highlander.workloads.internal.guard.storage.PodVolume;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
-import dev.highlander.workloads.internal.kinds.process.PodPlanner;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Node;
@@ -84,7 +84,7 @@ final class UnguardedSingletons {
             case WAIT -> staysDown(key.name(), pod,
                     "with nodeLossPolicy `wait`, it waits until the node is back or confirmed off", SET_GUARD);
             case REPLACE -> replacement(key.name(), pod, false, OutageEstimator.afterToleration(pod,
-                    PodPlanner.SLOW_NODE.plusSeconds(
+                    UnguardedWriters.SLOW_NODE.plusSeconds(
                             Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), 30L))),
                     SET_GUARD);
         }).orElseGet(() -> new Effect(key.name(), pod, Outcome.UNKNOWN, "",

@@ -90,7 +90,7 @@ public final class AgentResources {
     private static boolean leavesRoom(PodSpec guarded, Quantity limit, Quantity share) {
         BigDecimal left = limit.getNumericalAmount();
         for (Container container : PodContainers.all(guarded).toList()) {
-            if (!GuardTemplate.OWN_CONTAINERS.contains(container.getName())) {
+            if (!PodContainers.OWN_CONTAINERS.contains(container.getName())) {
                 left = left.subtract(
                         requireNonNullElse(memoryLimit(container.getResources()), limit).getNumericalAmount());
             }

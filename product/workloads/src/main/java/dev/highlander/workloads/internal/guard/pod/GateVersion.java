@@ -11,8 +11,6 @@ import java.util.stream.Stream;
 /** Tells pods with the guard of an earlier version from those with the current one. */
 public final class GateVersion {
     private static final String SCRIPT = "/.highlander/bin/gate.sh";
-    /** The name of the init container that installs the gate. */
-    public static final String INSTALLER = "highlander-gate";
     /** How the termination message of the native gate's installer starts. */
     private static final String NATIVE = "native gate";
 
@@ -49,7 +47,7 @@ public final class GateVersion {
     }
 
     private static boolean installedNativeGate(ContainerStatus status) {
-        if (!INSTALLER.equals(status.getName()) || status.getState() == null
+        if (!PodContainers.INSTALLER.equals(status.getName()) || status.getState() == null
                 || status.getState().getTerminated() == null) {
             return false;
         }

@@ -45,11 +45,7 @@ import java.util.stream.Stream;
 
 /** Turns a pod template into a guarded one, for declared workloads and injected objects alike. */
 public final class GuardTemplate {
-    /** The name of the agent's container. */
-    public static final String AGENT = "highlander-guard";
-
     private static final String SAFE_TO_EVICT = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
-    private static final String INSTALLER = "highlander-gate";
     private static final String TOOLS = "highlander-tools";
     private static final String GRANT = "highlander-grant";
     private static final String STATUS = "highlander-status";
@@ -61,8 +57,6 @@ public final class GuardTemplate {
     private static final long POD_TOKEN_SECONDS = 600;
     private static final long DEFAULT_GRACE_SECONDS = 30;
 
-    /** The containers that are added. */
-    public static final List<String> OWN_CONTAINERS = List.of(INSTALLER, AGENT);
     /** The volumes in memory that are added. */
     private static final List<String> MEMORY_VOLUMES = List.of(TOOLS, GRANT, STATUS);
 
@@ -128,7 +122,7 @@ public final class GuardTemplate {
     /** Sets a variable of a guarded pod's agent. */
     public static void setVariable(PodSpec pod, Variable variable, String value) {
         for (Container container : pod.getInitContainers()) {
-            if (AGENT.equals(container.getName())) {
+            if (PodContainers.AGENT.equals(container.getName())) {
                 List<EnvVar> others = without(container.getEnv(), env -> variable.name().equals(env.getName()));
                 container.setEnv(concat(others, List.of(value(variable, value))));
             }
@@ -231,7 +225,7 @@ public final class GuardTemplate {
         } else {
             init.add(indexAfterSidecars(init), agent.build());
         }
-        Container installer = createContainer(INSTALLER, "install")
+        Container installer = createContainer(PodContainers.INSTALLER, "install")
                 .withVolumeMounts(mount(TOOLS, PodLayout.TOOLS.folder(), false))
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
                 .build();
@@ -276,7 +270,7 @@ public final class GuardTemplate {
     }
 
     private ContainerBuilder createAgent(GuardShape shape) {
-        ContainerBuilder agent = createContainer(AGENT, "agent")
+        ContainerBuilder agent = createContainer(PodContainers.AGENT, "agent")
                 .withRestartPolicy("Always")
                 .withVolumeMounts(mount(GRANT, PodLayout.GRANT_VOLUME, false),
                         mount(STATUS, PodLayout.STATUS_VOLUME, true),

@@ -100,7 +100,7 @@ public final class KeptGuard {
 
     private static Stream<SecurityContext> ownSecurityContexts(PodSpec pod) {
         return pod.getInitContainers().stream()
-                .filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
+                .filter(container -> PodContainers.OWN_CONTAINERS.contains(container.getName()))
                 .flatMap(container -> Stream.ofNullable(container.getSecurityContext()));
     }
 

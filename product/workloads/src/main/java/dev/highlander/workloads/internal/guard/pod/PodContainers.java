@@ -27,6 +27,12 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
         List<String> unguardedWriters) {
     /** The annotation of a pod that lists its passive containers, separated by commas. */
     public static final String PASSIVE = "highlander.plexobject.io/passive";
+    /** The name of the init container that installs the gate. */
+    public static final String INSTALLER = "highlander-gate";
+    /** The name of the agent's container. */
+    public static final String AGENT = "highlander-guard";
+    /** The containers that the guard adds. */
+    public static final List<String> OWN_CONTAINERS = List.of(INSTALLER, AGENT);
 
     /** Of a guarded pod or template of any version. */
     public static PodContainers of(@Nullable ObjectMeta metadata, PodSpec pod) {
@@ -85,7 +91,7 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
 
     private static List<String> names(PodSpec pod, Predicate<Container> test) {
         return all(pod).filter(test).map(Container::getName)
-                .filter(name -> !GuardTemplate.OWN_CONTAINERS.contains(name)).toList();
+                .filter(name -> !OWN_CONTAINERS.contains(name)).toList();
     }
 
     /** A mount without a volume in a template is a StatefulSet's claim. */

@@ -19,6 +19,8 @@ import java.util.Optional;
 public final class UnguardedWriters {
     /** The reason of a workload that waits for such a pod's node. */
     public static final String REASON = "UnguardedWriter";
+    /** Beyond the grace period, for a node that is slow to report that a pod has ended. */
+    public static final Duration SLOW_NODE = Duration.ofSeconds(10);
 
     private UnguardedWriters() {}
 

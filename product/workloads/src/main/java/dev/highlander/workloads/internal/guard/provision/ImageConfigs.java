@@ -13,7 +13,6 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
 import dev.highlander.workloads.internal.guard.pod.SidecarEntrypoints;
-import dev.highlander.workloads.internal.guard.rollout.SupersededPods;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
@@ -185,7 +184,7 @@ public final class ImageConfigs {
         FailedPulls pulls = FailedPulls.of(snapshot);
         pruned.replacePods(snapshot, pulls);
         if (snapshot.key().kind() == WorkloadKind.PROCESS && snapshot.observed().pods().size() > 1) {
-            new SupersededPods(leader).deleteOlderStandbys(snapshot);
+            new OlderStandbys(leader).delete(snapshot);
         }
         if (pulls.pods().isEmpty()) {
             return plan;
@@ -196,7 +195,7 @@ public final class ImageConfigs {
             Optional<ImageConfig> replacement = pruned.replacementOf(snapshot.key(), image, old,
                     architectureOf(rendering));
             if (replacement.isPresent() && storePin(rendering, image, replacement.get())) {
-                leader.events().warning(snapshot, Reason.ImagePruned,
+                leader.events().warning(snapshot.subject(), Reason.ImagePruned,
                         ImagePins.replaced(image, old, replacement.get()));
                 return plan.requeue(Plan.SOON);
             }
@@ -257,7 +256,7 @@ public final class ImageConfigs {
         ImageConfig config = failure.isEmpty() ? lookup.response.resultNow() : stored.orElseThrow().config;
         boolean written = store(rendering, MAIN, new Main(image, templateOf(rendering), config));
         if (written && failure.isPresent()) {
-            leader.events().warning(snapshot, Reason.ImageUnreadable,
+            leader.events().warning(snapshot.subject(), Reason.ImageUnreadable,
                     image + " keeps its digest, because its registry cannot be asked: " + failure.get());
         }
         return waiting;

@@ -71,7 +71,7 @@ final class PrunedImages {
             for (Pod pod : pulls.pods()) {
                 if (new FailedPulls(List.of(pod)).areEndedBy(rendering.objects().getFirst().object())) {
                     leader.api().delete(pod);
-                    leader.events().warning(snapshot, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
+                    leader.events().warning(snapshot.subject(), Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                             + ": it cannot pull an image, and its replacement gets a newer one");
                 }
             }

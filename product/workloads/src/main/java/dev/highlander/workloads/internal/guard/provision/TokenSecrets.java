@@ -64,13 +64,13 @@ final class TokenSecrets {
             if (e.getCode() != 403) {
                 throw e;
             }
-            leader.events().warning(snapshot, Reason.TokenOutdated,
+            leader.events().warning(snapshot.subject(), Reason.TokenOutdated,
                     "the cluster's signing key has changed; delete the Secret "
                             + secret.getMetadata().getName() + ", which the controller may not: "
                             + ApiErrors.message(e));
             return false;
         }
-        snapshot.main().ifPresent(main -> leader.events().normal(snapshot, main, Reason.TokenReissued,
+        snapshot.main().ifPresent(main -> leader.events().normal(snapshot.subject(main), snapshot.epoch(), Reason.TokenReissued,
                 "recreated the Secret " + secret.getMetadata().getName()
                         + ", as the cluster's signing key has changed"));
         return true;

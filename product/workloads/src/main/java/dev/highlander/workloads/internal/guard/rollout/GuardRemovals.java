@@ -2,8 +2,8 @@ package dev.highlander.workloads.internal.guard.rollout;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
@@ -56,7 +56,7 @@ final class GuardRemovals {
         HasMetadata object = leader.reader()
                 .get(new ObjectName(Objects.requireNonNull(TYPES.get(key.kind())), key.namespace(), key.name()))
                 .orElse(null);
-        if (object == null || object.isMarkedForDeletion() || InjectedWorkload.keyOf(object).isPresent()) {
+        if (object == null || object.isMarkedForDeletion() || InjectedMarks.keyOf(object).isPresent()) {
             return false;
         }
         leader.events().warning(new EventSubject(key, Optional.empty(), Optional.of(object)), Reason.GuardRemoved,

@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes the rollouts in which an injected object gains or loses its guard, stops its {@link SupersededPods}, and carries out what
+ * Finishes the rollouts in which an injected object gains or loses its guard, stops its {@link SupersededStandbys}, and carries out what
  * {@link RollbackPlanner} and {@link ProbeOwnership} decide. The cache only says which object needs a look; decisions rest on direct reads. One for each term; thread-safe for different workloads.
  */
 public final class RolloutReconciler {
@@ -49,7 +49,7 @@ public final class RolloutReconciler {
     private final InjectedWorkloads workloads;
     private final GuardChange change;
     private final GuardRemovals removals;
-    private final SupersededPods superseded;
+    private final SupersededStandbys superseded;
     /** The objects that have had a guarded template or pod in this term. After a rollback the cache may show nothing of them. */
     private final Set<WorkloadKey> wereGuarded = ConcurrentHashMap.newKeySet();
 
@@ -59,7 +59,7 @@ public final class RolloutReconciler {
         this.workloads = workloads;
         this.change = new GuardChange(leader);
         this.removals = new GuardRemovals(leader);
-        this.superseded = new SupersededPods(leader);
+        this.superseded = new SupersededStandbys(leader);
     }
 
     /** Returns when to reconcile again. {@code guard} is the workload's present report. */

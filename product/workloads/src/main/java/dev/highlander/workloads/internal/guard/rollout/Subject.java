@@ -67,7 +67,7 @@ record Subject(HasMetadata object) {
     Optional<Deployment> standbys(ApiReader reader) {
         ObjectName name = ObjectName.of(object);
         return reader.get(Deployment.class, name.namespace(), name.name() + StandbyObject.SUFFIX)
-                .filter(standbys -> InjectedWorkload.isStandby(standbys) && standbys.getSpec().getReplicas() > 0);
+                .filter(standbys -> InjectedMarks.isStandby(standbys) && standbys.getSpec().getReplicas() > 0);
     }
 
     /** Whether Kubernetes has acted on its present spec. */

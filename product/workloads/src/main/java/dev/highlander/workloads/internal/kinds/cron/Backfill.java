@@ -7,6 +7,7 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.internal.backlog.TimeRange;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.report.Timestamps;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +54,7 @@ public record Backfill(Backlog backlog, String message) {
         }
         return new Backfill(next, "queued " + open.size() + " of " + times.size() + " scheduled times"
                 + (open.size() == times.size() ? "" : "; the others are already queued, active or successful")
-                + (CronState.isSuspended(state.cron()) ? "; none starts until it is resumed" : ""));
+                + (RunPolicy.isSuspended(state.cron()) ? "; none starts until it is resumed" : ""));
     }
 
     /**

@@ -257,7 +257,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             case CronAction.Miss(RunHistory history, String message) -> {
                 save(state, record, history);
                 listener.broke(snapshot.key(), "missed-schedule");
-                leader.events().warning(snapshot, Reason.MissedSchedule, message);
+                leader.events().warning(snapshot.subject(), Reason.MissedSchedule, message);
                 yield state.cron();
             }
             case CronAction.Create(Job job, String cause) -> create(state, job, cause);
@@ -333,7 +333,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private HasMetadata recordEvent(CronState state, HasMetadata object, Reason reason, String cause) {
-        leader.events().normal(snapshot, state.cron(), reason, DisplayNames.of(object) + ": " + cause);
+        leader.events().normal(snapshot.subject(state.cron()), snapshot.epoch(), reason, DisplayNames.of(object) + ": " + cause);
         return object;
     }
 

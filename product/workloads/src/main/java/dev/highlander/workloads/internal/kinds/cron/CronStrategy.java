@@ -3,10 +3,6 @@ package dev.highlander.workloads.internal.kinds.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
-import dev.highlander.workloads.internal.pipeline.plan.Planner;
-import dev.highlander.workloads.internal.pipeline.plan.Action;
-import dev.highlander.workloads.render.Marks;
-import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.custom.Phase;
@@ -17,13 +13,18 @@ import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.cron.CronHealth;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.KindStrategy;
 import dev.highlander.workloads.internal.pipeline.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.internal.pipeline.plan.Planner;
 import dev.highlander.workloads.internal.pipeline.policy.RunParameters;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.status.ObjectStatus;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
@@ -49,7 +50,7 @@ public final class CronStrategy implements KindStrategy {
     public static Optional<CronState> state(Snapshot snapshot) {
         Snapshot.Observed observed = snapshot.observed();
         return snapshot.main().filter(CronJob.class::isInstance).map(CronJob.class::cast)
-                .filter(CronState::isScheduledByLeader)
+                .filter(RunPolicy::isScheduledByLeader)
                 .map(cron -> new CronState(cron, observed.jobs().stream().map(Run::new).toList(), observed.pods(),
                         snapshot.history(),
                         Set.of(), snapshot.now(), snapshot.defaultZone(), blockedPods(observed)));
@@ -100,7 +101,7 @@ public final class CronStrategy implements KindStrategy {
         }
         CronState state = runs.get();
         return status.withRuns(lastResult(state),
-                CronState.isSuspended(state.cron()) ? "" : state.nextTime().map(Instant::toString).orElse(""));
+                RunPolicy.isSuspended(state.cron()) ? "" : state.nextTime().map(Instant::toString).orElse(""));
     }
 
     @Override
@@ -131,7 +132,7 @@ public final class CronStrategy implements KindStrategy {
         String last = requireNonNullElse(status.getLastScheduleTime(), "");
         Finding finding = new Finding(running ? Phase.Running : Phase.Scheduled, "Scheduled", "", true, true, true, "",
                 Optional.empty());
-        if (CronState.isSuspended(cron)) {
+        if (RunPolicy.isSuspended(cron)) {
             finding = new Finding(Phase.Suspended, "Suspended", "", running, running, true, "", Optional.empty());
         } else if (showsFailedRun(cron, status)) {
             String error = ObjectStatus.podError(pods, pod -> new PodFacts(pod).lastError());
@@ -148,14 +149,14 @@ public final class CronStrategy implements KindStrategy {
         details.put("lastScheduleTime", requireNonNullElse(status.getLastScheduleTime(), ""));
         details.put("activeJobs", status.getActive().size());
         details.put("schedule", CrontabSyntax.forUsers(cron.getSpec().getSchedule()));
-        details.put("suspend", CronState.isSuspended(cron));
+        details.put("suspend", RunPolicy.isSuspended(cron));
         details.put("lastRunFailed", showsFailedRun(cron, status));
         return details;
     }
 
     /** Whether Kubernetes schedules the CronJob, and its last run has ended without success. */
     private static boolean showsFailedRun(CronJob cron, CronJobStatus status) {
-        return !CronState.isScheduledByLeader(cron) && status.getActive().isEmpty()
+        return !RunPolicy.isScheduledByLeader(cron) && status.getActive().isEmpty()
                 && Timestamps.orEpoch(status.getLastSuccessfulTime())
                         .isBefore(Timestamps.orEpoch(status.getLastScheduleTime()));
     }

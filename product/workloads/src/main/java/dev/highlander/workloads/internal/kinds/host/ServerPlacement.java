@@ -147,7 +147,7 @@ public final class ServerPlacement {
     /** This conflicts if the node has written the pod's status meanwhile, as for a claim. */
     private void withdraw(Snapshot snapshot, Pod pod, String problem) {
         leader.api().forceDelete(pod);
-        leader.events().normal(snapshot, pod, Reason.Withdrawn, "server " + pod.getSpec().getNodeName() + " " + problem
+        leader.events().normal(snapshot.subject(pod), snapshot.epoch(), Reason.Withdrawn, "server " + pod.getSpec().getNodeName() + " " + problem
                 + ", and has not started " + DisplayNames.of(pod) + "; another takes it");
     }
 

@@ -47,7 +47,7 @@ public final class PersistentSupervisor implements KindSupervisor {
         }
         for (Pod pod : StuckPods.of(main, snapshot.observed().pods())) {
             leader.api().delete(pod);
-            leader.events().normal(snapshot, pod, Reason.Replacing,
+            leader.events().normal(snapshot.subject(pod), snapshot.epoch(), Reason.Replacing,
                     "deleted pod " + pod.getMetadata().getName() + ": it is not ready, and the update waits for it");
         }
         return new Supervision(
@@ -130,7 +130,7 @@ public final class PersistentSupervisor implements KindSupervisor {
                 + " was never bound and is replaced by one of the changed spec";
         if (!claim.isMarkedForDeletion()) {
             leader.api().delete(claim);
-            leader.events().normal(snapshot, claim, Reason.Replacing, message);
+            leader.events().normal(snapshot.subject(claim), snapshot.epoch(), Reason.Replacing, message);
         }
         pod.filter(waiting -> !waiting.isMarkedForDeletion()).ifPresent(leader.api()::delete);
         return Optional.of(Reason.ClaimReplaced.fault(message));

@@ -50,8 +50,6 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     /** The kubelet's delays, from the second failure on. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5), 0);
     private static final Duration REJECTED_DELAY = Duration.ofSeconds(5);
-    /** Beyond the grace period, for a node that is slow to report that a pod has ended. */
-    public static final Duration SLOW_NODE = Duration.ofSeconds(10);
 
     /**
      * The plan.
@@ -167,7 +165,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
             return plan;
         }
         Duration left = Duration.ofSeconds(requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 30L))
-                .plus(SLOW_NODE)
+                .plus(UnguardedWriters.SLOW_NODE)
                 .minus(terminatingFor);
         return left.isPositive() ? plan.requeue(left) : plan.with(new Action.ForceDelete(pod)).requeue(Plan.RESYNC);
     }

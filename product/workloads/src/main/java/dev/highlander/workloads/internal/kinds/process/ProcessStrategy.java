@@ -3,10 +3,8 @@ package dev.highlander.workloads.internal.kinds.process;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.resources.Guard;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
-import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -24,7 +22,6 @@ import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.Rendered;
-import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -34,7 +31,6 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,16 +55,6 @@ public final class ProcessStrategy implements KindStrategy {
     /** The first slot in this order gives the status. */
     private enum Rank {
         WENT_TO_BACKGROUND, COMPLETED, HOLDER, READY, RUNNING, NOT_FAILED, FAILED, GONE
-    }
-
-    /** Every name that a pod of a process can have; without standbys it has the first. */
-    public static List<String> podNames(WorkloadKey process) {
-        String first = Renderer.podName(process.name());
-        List<String> names = new ArrayList<>(List.of(first));
-        for (int number = 2; number <= Guard.MOST_STANDBYS + 1; number++) {
-            names.add(first + "-" + number);
-        }
-        return Collections.unmodifiableList(names);
     }
 
     @Override
@@ -145,7 +131,7 @@ public final class ProcessStrategy implements KindStrategy {
         Optional<String> completedBy = snapshot.tracked().guard().completedBy(completion);
         Counters counters = new Counters(snapshot.previous().restarts(), snapshot.previous().failuresInRow());
         Snapshot.PodTimers initialTimers = new Snapshot.PodTimers(counters, Duration.ZERO, Duration.ZERO);
-        List<String> names = podNames(snapshot.key());
+        List<String> names = Marks.podNames(snapshot.key());
         List<Slot> slots = new ArrayList<>();
         int creatable = completed ? replicas : countCreatablePods(snapshot, pods);
         for (String name : names) {

@@ -3,8 +3,9 @@ package dev.highlander.workloads.internal.kinds.service;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
+import dev.highlander.workloads.internal.guard.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.guard.rollout.SupersededPods;
-import dev.highlander.workloads.internal.kinds.process.PodPlanner;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.KindSupervisor;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
@@ -38,7 +39,7 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
         Deployment deployment = (Deployment) main;
         if (GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec())) {
             if (!snapshot.paused()) {
-                new SupersededPods(leader).stop(snapshot.subject(), ObjectName.of(main), snapshot.observed().pods());
+                new SupersededPods(leader).stop(ObjectName.of(main), snapshot.observed().pods());
             }
             return Supervision.NONE;
         }
@@ -73,7 +74,7 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
             }
         }
         leader.api().openGate(next.get());
-        alive.forEach(pod -> leader.events().warning(snapshot, Reason.NodeLost,
+        alive.forEach(pod -> leader.events().warning(snapshot.subject(), Reason.NodeLost,
                 "pod " + pod.getMetadata().getName() + " is replaced, as node "
                         + pod.getSpec().getNodeName()
                         + " does not answer; if its process still runs there, there will be two"));
@@ -102,7 +103,7 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
     /** A deletion timestamp is the end of the grace period. */
     private static boolean isLost(Pod pod, Instant now, ApiReader reader) {
         return Timestamps.parse(pod.getMetadata().getDeletionTimestamp())
-                .filter(end -> now.isAfter(end.plus(PodPlanner.SLOW_NODE))).isPresent()
-                && (pod.getSpec().getNodeName() == null || reader.isNodeLost(pod.getSpec().getNodeName()));
+                .filter(end -> now.isAfter(end.plus(UnguardedWriters.SLOW_NODE))).isPresent()
+                && (pod.getSpec().getNodeName() == null || NodeView.isLost(reader.node(pod.getSpec().getNodeName())));
     }
 }

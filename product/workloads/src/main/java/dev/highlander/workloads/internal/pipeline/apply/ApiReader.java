@@ -11,7 +11,6 @@ import dev.highlander.reconcile.informer.PartialMetadata;
 import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.render.Marks;
@@ -114,9 +113,8 @@ public record ApiReader(KubernetesClient client) {
         }
     }
 
-    /** Whether a node is gone, or its Ready condition is unknown. */
-    public boolean isNodeLost(String name) {
-        Node node = client.nodes().withName(name).get();
-        return node == null || NodeView.of(node).isSilent();
+    /** Empty if it is gone. */
+    public Optional<Node> node(String name) {
+        return Optional.ofNullable(client.nodes().withName(name).get());
     }
 }

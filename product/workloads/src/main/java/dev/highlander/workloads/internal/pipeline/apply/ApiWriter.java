@@ -14,7 +14,6 @@ import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
-import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.LostNodeTolerations;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.render.MarkedObject;
@@ -171,9 +170,10 @@ public final class ApiWriter {
     }
 
     /** Updates our fields of an object by server-side apply; those that others set survive. */
-    public HasMetadata apply(Action.Update update, Optional<? extends HasMetadata> owner) {
-        HasMetadata next = withEpoch(withOwner(update.configuration(), update.fingerprint(), owner));
-        HasMetadata prepared = prepareApply(update.object(), next);
+    public HasMetadata apply(HasMetadata object, HasMetadata configuration, String fingerprint,
+            Optional<? extends HasMetadata> owner) {
+        HasMetadata next = withEpoch(withOwner(configuration, fingerprint, owner));
+        HasMetadata prepared = prepareApply(object, next);
         try {
             return apply(prepared, next);
         } catch (KubernetesClientException e) {
@@ -218,7 +218,7 @@ public final class ApiWriter {
         return merge(object, "/status" + AS_LEADER, JSON.objectNode().set("status", status));
     }
 
-    /** See {@link Action.Adopt}. */
+    /** Writes our epoch, id and owner on an object that matches the spec. */
     public HasMetadata adopt(HasMetadata object, String fingerprint, Optional<? extends HasMetadata> owner) {
         ObjectNode patch = JSON.objectNode();
         patch.withObject("/metadata/annotations").put(Marks.FINGERPRINT, fingerprint).putNull(Marks.CONTROLLED_SHUTDOWN)
@@ -231,7 +231,7 @@ public final class ApiWriter {
         return patchMetadata(object, patch);
     }
 
-    /** See {@link Action.Fence}. */
+    /** Writes only our epoch and id, so that the writes of an earlier leader conflict. */
     public HasMetadata fence(HasMetadata object) {
         ObjectNode patch = JSON.objectNode();
         patch.withObject("/metadata/labels").put(Marks.CONTROLLER_ID, settings.identity().controllerId());

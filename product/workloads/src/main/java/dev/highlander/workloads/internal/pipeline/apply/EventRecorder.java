@@ -5,9 +5,6 @@ import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.pipeline.reason.Cause;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
-import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,19 +12,10 @@ import org.slf4j.LoggerFactory;
 public record EventRecorder(Events events, WorkloadListener listener) {
     private static final Logger log = LoggerFactory.getLogger(EventRecorder.class);
 
-    public void normal(Snapshot snapshot, HasMetadata object, Reason reason, String message) {
-        normal(new EventSubject(snapshot.key(), snapshot.owner().map(HasMetadata.class::cast), Optional.of(object)),
-                snapshot.scope().epoch().orElse(0), reason, message);
-    }
-
     public void normal(EventSubject subject, long epoch, Reason reason, String message) {
         log.info("workload changed workload=\"{}\" reason={} message=\"{}\" epoch={}", subject.key(), reason, message,
                 epoch);
         subject.owner().or(subject::main).ifPresent(object -> events.normal(object, reason.name(), message));
-    }
-
-    public void warning(Snapshot snapshot, Cause reason, String message) {
-        warning(snapshot.subject(), reason, message);
     }
 
     public void warning(EventSubject subject, Cause reason, String message) {

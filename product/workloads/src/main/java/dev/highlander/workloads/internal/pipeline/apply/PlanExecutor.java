@@ -1,15 +1,14 @@
 package dev.highlander.workloads.internal.pipeline.apply;
 
-import dev.highlander.workloads.internal.pipeline.desired.DesiredState;
-import java.util.HashSet;
-import java.util.Set;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.cache.PendingWrites;
+import dev.highlander.workloads.internal.pipeline.desired.DesiredState;
 import dev.highlander.workloads.internal.pipeline.plan.Action;
 import dev.highlander.workloads.internal.pipeline.plan.FailedPulls;
 import dev.highlander.workloads.internal.pipeline.plan.Plan;
@@ -26,7 +25,9 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +81,7 @@ public final class PlanExecutor {
             case Action.Create(Rendered desired) -> create(snapshot, desired);
             case Action.Update update -> {
                 confirmOwner(snapshot, update.object());
-                written(key, api.apply(update, snapshot.owner()));
+                written(key, api.apply(update.object(), update.configuration(), update.fingerprint(), snapshot.owner()));
                 listener.wrote(key, "update");
                 boolean edited = update.drifted() && !FailedPulls.of(snapshot).areEndedBy(update.configuration());
                 event(snapshot, update.object(), edited ? Reason.Restored : Reason.Updated, "updated",
@@ -184,9 +185,9 @@ public final class PlanExecutor {
 
     private void forceDelete(Snapshot snapshot, Pod pod) {
         String node = pod.getSpec().getNodeName();
-        if (node == null || leader.reader().isNodeLost(node)) {
+        if (node == null || NodeView.isLost(leader.reader().node(node))) {
             api.forceDelete(pod);
-            leader.events().warning(snapshot, Reason.NodeLost,
+            leader.events().warning(snapshot.subject(), Reason.NodeLost,
                     DisplayNames.of(pod) + " is force-deleted, as " + DisplayNames.machine(pod) + " " + node
                             + " does not answer; if its process still runs there, there will be two");
         }
@@ -209,6 +210,6 @@ public final class PlanExecutor {
     }
 
     private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
-        leader.events().normal(snapshot, object, reason, verb + " " + ObjectName.of(object) + cause);
+        leader.events().normal(snapshot.subject(object), snapshot.epoch(), reason, verb + " " + ObjectName.of(object) + cause);
     }
 }

@@ -12,7 +12,6 @@ import dev.highlander.reconcile.internal.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -300,7 +299,7 @@ public final class Attempts {
         Attempt attempt = createAttempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
         boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
-        String message = subject() + " " + describe(end, lostLease || container.equals(GateVersion.INSTALLER));
+        String message = subject() + " " + describe(end, lostLease || container.equals(PodContainers.INSTALLER));
         if (lostLease) {
             return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
         }

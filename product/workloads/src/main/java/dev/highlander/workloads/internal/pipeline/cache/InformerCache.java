@@ -19,7 +19,6 @@ import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
-import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -150,7 +149,7 @@ public final class InformerCache {
 
     /** The pod with the first pod name of a process, whichever tenant's it is. */
     public Optional<Pod> pod(WorkloadKey process) {
-        Pod pod = pods.get(process.namespace() + "/" + Renderer.podName(process.name()));
+        Pod pod = pods.get(process.namespace() + "/" + Marks.podName(process.name()));
         return pod == null ? Optional.empty() : Optional.of(explain(pod));
     }
 

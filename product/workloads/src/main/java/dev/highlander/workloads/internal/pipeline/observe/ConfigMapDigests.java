@@ -109,7 +109,7 @@ public final class ConfigMapDigests {
                         + ApiErrors.message(e)
                         + (denied ? "; let the controller get configmaps, with the chart's rbac.readConfigMaps" : ""));
                 if (!explicit || !denied) {
-                    leader.events().warning(snapshot, Cause.named(fault.reason()), fault.message());
+                    leader.events().warning(snapshot.subject(), Cause.named(fault.reason()), fault.message());
                 }
                 return new Result(Optional.empty(), Optional.of(fault).filter(_ -> explicit && denied),
                         Optional.of(denied && !explicit ? DENIED_POLL : POLL));
@@ -126,7 +126,7 @@ public final class ConfigMapDigests {
             Set<String> known = warned.computeIfAbsent(snapshot.key(), _ -> new HashSet<>());
             // An entry of the config file has nothing to put an event on before its pod exists.
             if ((snapshot.owner().isPresent() || snapshot.main().isPresent()) && known.add(warning)) {
-                leader.events().warning(snapshot, Reason.AnnotationIgnored, warning);
+                leader.events().warning(snapshot.subject(), Reason.AnnotationIgnored, warning);
             }
         }
     }

@@ -13,7 +13,6 @@ import dev.highlander.workloads.internal.guard.failover.lease.GuardCache;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.guard.provision.ImageConfigs;
-import dev.highlander.workloads.internal.kinds.process.ProcessStrategy;
 import dev.highlander.workloads.internal.pipeline.apply.RecordStore;
 import dev.highlander.workloads.internal.pipeline.cache.InformerCache;
 import dev.highlander.workloads.internal.pipeline.cache.PendingWrites;
@@ -29,6 +28,7 @@ import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
 import dev.highlander.workloads.internal.pipeline.snapshot.Tracker;
 import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -175,7 +175,7 @@ public final class SnapshotReader {
 
     private List<HasMetadata> objects(WorkloadKey key, Optional<Rendering> rendering) {
         if (key.kind() == WorkloadKind.PROCESS) {
-            List<String> names = ProcessStrategy.podNames(key);
+            List<String> names = Marks.podNames(key);
             return Stream.<HasMetadata>concat(cache.pod(key).stream(),
                     cache.podsOf(key).stream().filter(pod -> names.indexOf(pod.getMetadata().getName()) > 0)).toList();
         }

@@ -1,10 +1,10 @@
 package dev.highlander.workloads.internal.pipeline.plan;
 
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.internal.guard.pod.KeptGuard;
 import dev.highlander.workloads.internal.guard.pod.KeptScriptRunner;
 import dev.highlander.workloads.internal.pipeline.desired.Rendering;
+import dev.highlander.workloads.internal.pipeline.policy.RunPolicy;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.Scope;
 import dev.highlander.workloads.internal.pipeline.snapshot.Snapshot;
@@ -150,7 +150,7 @@ public final class ObjectPlanner {
     private static boolean runs(HasMetadata main, String program) {
         return PodTemplates.program(main).equals(program)
                 && !(main instanceof CronJob cron
-                        ? CronState.isSuspended(cron)
+                        ? RunPolicy.isSuspended(cron)
                         : Progress.of(main).orElseThrow().wanted() == 0);
     }
 

@@ -7,6 +7,8 @@ import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.RunLimits;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.JobTemplateSpec;
@@ -26,10 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RunPolicy(ConcurrencyPolicy concurrency, String group, Duration delay, boolean catchesUpAll,
         @Nullable Long startingDeadlineSeconds, int successfulJobsLimit, int failedJobsLimit) {
-    public static final String GROUP_LABEL = "highlander.plexobject.io/concurrency-group";
-    public static final String DELAY_ANNOTATION = "highlander.plexobject.io/delay-seconds";
-    public static final String CATCH_UP_ANNOTATION = "highlander.plexobject.io/catch-up";
-
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
 
     /** Adds the settings to a freshly rendered CronJob. An unset one adds nothing, so fingerprints survive upgrades. */
@@ -42,13 +40,13 @@ public record RunPolicy(ConcurrencyPolicy concurrency, String group, Duration de
 
         ObjectMeta metadata = cron.getMetadata();
         if (spec.concurrencyGroup().isPresent()) {
-            metadata.getLabels().put(GROUP_LABEL, spec.concurrencyGroup().get());
+            metadata.getLabels().put(Marks.GROUP, spec.concurrencyGroup().get());
         }
         if (spec.catchUpPolicy().orElse(null) == CatchUpPolicy.All) {
-            metadata.getAnnotations().put(CATCH_UP_ANNOTATION, CatchUpPolicy.All.name());
+            metadata.getAnnotations().put(Marks.CATCH_UP, CatchUpPolicy.All.name());
         }
         if (spec.jitter().isPresent()) {
-            metadata.getAnnotations().put(DELAY_ANNOTATION, Long.toString(spec.delay(key).toSeconds()));
+            metadata.getAnnotations().put(Marks.DELAY, Long.toString(spec.delay(key).toSeconds()));
         }
 
         JobTemplateSpec job = cron.getSpec().getJobTemplate();
@@ -64,15 +62,27 @@ public record RunPolicy(ConcurrencyPolicy concurrency, String group, Duration de
     public static RunPolicy of(CronJob cron) {
         Map<String, String> labels = requireNonNullElse(cron.getMetadata().getLabels(), Map.of());
         Map<String, String> annotations = requireNonNullElse(cron.getMetadata().getAnnotations(), Map.of());
-        String delay = annotations.get(DELAY_ANNOTATION);
+        String delay = annotations.get(Marks.DELAY);
         return new RunPolicy(
                 ConcurrencyPolicy.valueOf(requireNonNullElse(cron.getSpec().getConcurrencyPolicy(), "Allow")),
-                labels.getOrDefault(GROUP_LABEL, ""),
+                labels.getOrDefault(Marks.GROUP, ""),
                 Duration.ofSeconds(delay != null && SECONDS.matcher(delay).matches() ? Long.parseLong(delay) : 0),
-                CatchUpPolicy.All.name().equals(annotations.get(CATCH_UP_ANNOTATION)),
+                CatchUpPolicy.All.name().equals(annotations.get(Marks.CATCH_UP)),
                 cron.getSpec().getStartingDeadlineSeconds(),
                 requireNonNullElse(cron.getSpec().getSuccessfulJobsHistoryLimit(), 3),
                 requireNonNullElse(cron.getSpec().getFailedJobsHistoryLimit(), 1));
+    }
+
+    /** Whether the leader starts this CronJob's Jobs. Kubernetes does until the leader has taken it over. */
+    public static boolean isScheduledByLeader(CronJob cron) {
+        return !new MarkedObject(cron).annotation(Marks.SUSPENDED).isEmpty();
+    }
+
+    /** Whether the workload is suspended. */
+    public static boolean isSuspended(CronJob cron) {
+        return isScheduledByLeader(cron)
+                ? new MarkedObject(cron).annotation(Marks.SUSPENDED).equals("true")
+                : Boolean.TRUE.equals(cron.getSpec().getSuspend());
     }
 
     /** Whether several runs may be active at once. */

@@ -129,6 +129,16 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
         return new EventSubject(key(), owner().map(HasMetadata.class::cast), main());
     }
 
+    /** Where the events about one of its objects go: to its custom resource, or else to that object. */
+    public EventSubject subject(HasMetadata object) {
+        return new EventSubject(key(), owner().map(HasMetadata.class::cast), Optional.of(object));
+    }
+
+    /** The leader's epoch; 0 on a standby. */
+    public long epoch() {
+        return scope.epoch().orElse(0);
+    }
+
     public Snapshot with(WorkloadResource updated) {
         return new Snapshot(scope, desired, rendering, Optional.of(updated), shadowedBy, observed, tracked, record,
                 history,

@@ -45,7 +45,7 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
                         .addTo(derived, coverage));
         List<String> warnings = coverage.warningsSince(before.guard());
         if (!warnings.isEmpty()) {
-            leader.events().warning(snapshot, Reason.GuardLimited, String.join(". ", warnings));
+            leader.events().warning(snapshot.subject(), Reason.GuardLimited, String.join(". ", warnings));
         }
         if (status.active()) {
             metrics.active(snapshot.key());
@@ -53,12 +53,12 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
         String alarm = ALARMS.get(status.phase());
         if (alarm == null) {
             problem(status).filter(now -> problem(before).filter(then -> then.reason().equals(now.reason())).isEmpty())
-                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()),
+                    .ifPresent(condition -> leader.events().warning(snapshot.subject(), Cause.named(condition.reason()),
                             status.lastError()));
         } else if (status.phase() != before.phase()) {
             listener.broke(snapshot.key(), alarm);
             status.condition(status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY)
-                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()),
+                    .ifPresent(condition -> leader.events().warning(snapshot.subject(), Cause.named(condition.reason()),
                             status.phase() == Phase.Failed ? status.lastError() : condition.message()));
         }
         snapshot.resource().filter(_ -> snapshot.shadowedBy().isEmpty()).ifPresent(resource -> store(resource, status));

@@ -87,7 +87,7 @@ class InjectedWorkloadTest {
     }
 
     private static String stall(Pod pod, Optional<HasMetadata> owner, int seconds) {
-        return new InjectedWorkload(InjectedWorkload.keyOf(pod).orElseThrow(), owner, List.of(pod), Optional.empty())
+        return new InjectedWorkload(InjectedMarks.keyOf(pod).orElseThrow(), owner, List.of(pod), Optional.empty())
                 .report(_ -> Optional.of(LeaseView.of(LeaseRecord.fresh(), Duration.ofMinutes(1), false)),
                         Instant.ofEpochSecond(seconds))
                 .status().condition(Condition.STALLED).orElseThrow().message();
@@ -97,14 +97,14 @@ class InjectedWorkloadTest {
         StatefulSet set = new StatefulSetBuilder().withNewMetadata().withName("web").withNamespace("default")
                 .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow())
                 .addNewVolumeClaimTemplate().endVolumeClaimTemplate().endSpec().build();
-        return new InjectedWorkload(InjectedWorkload.keyOf(set).orElseThrow(), Optional.of(set), pods, Optional.empty())
+        return new InjectedWorkload(InjectedMarks.keyOf(set).orElseThrow(), Optional.of(set), pods, Optional.empty())
                 .report(_ -> Optional.empty(), Instant.EPOCH).status().guard().warnings();
     }
 
     private static String state(Pod pod, LeaseRecord lease) {
         Deployment web = new DeploymentBuilder().withNewMetadata().withName("web").withNamespace("default")
                 .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow()).endSpec().build();
-        WorkloadStatus status = new InjectedWorkload(InjectedWorkload.keyOf(web).orElseThrow(), Optional.of(web),
+        WorkloadStatus status = new InjectedWorkload(InjectedMarks.keyOf(web).orElseThrow(), Optional.of(web),
                 List.of(pod), Optional.empty())
                 .report(_ -> Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
                 .status();

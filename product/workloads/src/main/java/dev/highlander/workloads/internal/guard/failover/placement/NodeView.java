@@ -23,6 +23,11 @@ public record NodeView(String name, Optional<Node> node, Duration silentFor) {
         return new NodeView(node.getMetadata().getName(), Optional.of(node), Duration.ZERO);
     }
 
+    /** Whether a node that has just been read is gone, or its Ready condition is unknown. */
+    public static boolean isLost(Optional<Node> node) {
+        return node.isEmpty() || of(node.get()).isSilent();
+    }
+
     /** Whether it is gone, or Kubernetes has not heard from its kubelet. */
     public boolean isSilent() {
         return node.map(Node::getStatus).isEmpty() || hasReadiness("Unknown");
