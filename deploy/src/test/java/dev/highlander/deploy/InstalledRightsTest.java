@@ -22,6 +22,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
@@ -112,8 +113,8 @@ class InstalledRightsTest {
                 .withGuard(config.guard());
         Promises promises = new Promises(new Witness("a", "place", "id-a", "127.0.0.1", 1, "node", ""), time);
         try (WorkloadController controller = WorkloadController.start(account, settings, List.of(),
-                InstantSource.system(), time, new WorkloadListener() {});
-                AutoCloseable _ = controller.serveAsWitness(promises)) {
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
+                AutoCloseable _ = controller.tasks().serveAsWitness(promises)) {
             controller.lead(new OnlyLeader());
             for (String namespace : NAMESPACES) {
                 Resource<Lease> lease = startHolder(namespace);

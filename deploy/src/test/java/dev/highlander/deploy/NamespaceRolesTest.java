@@ -10,6 +10,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
@@ -67,7 +68,7 @@ class NamespaceRolesTest {
         }
         leader = WorkloadController.start(admin,
                 WorkloadSettings.of(new RenderIdentity("a", "test", "blue"), "system", true), List.of(),
-                InstantSource.system(), time, new WorkloadListener() {});
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
         leader.lead(new InstalledRightsTest.OnlyLeader());
     }
 

@@ -25,6 +25,7 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
@@ -123,13 +124,13 @@ class TwoTeamsTest {
         HelmRelease _ = HelmRelease.installWithCrds(cluster, RELEASE, "system", SHARED);
         HighlanderConfig config = config("notifications: {receivers: [{name: ops, format: json, urlEnv: URL}]}",
                 Map.of());
-        try (WorkloadController leader = WorkloadController.start(account, settings(), List.of(), clock, time,
+        try (WorkloadController leader = WorkloadController.start(account, settings(), List.of(),
+                ControllerEnvironment.of(clock, time).withPodNamespace(own),
                 new WorkloadListener() {});
                 Sender sender = new Sender(config, "", () -> "", Map.of(), HttpClient.Builder.NO_PROXY, TIMEOUT)) {
-            leader.runsIn(own);
             leader.lead(new InstalledRightsTest.OnlyLeader());
-            await().atMost(TIMEOUT).until(leader::synced);
-            assertThat(leader.sendNotifications(sender).unsaved()).isFalse();
+            await().atMost(TIMEOUT).until(leader.queries()::synced);
+            assertThat(leader.tasks().sendNotifications(sender, Map.of()).unsaved()).isFalse();
         }
         assertThat(admin.resources(WorkloadRecord.class).inAnyNamespace().list().getItems())
                 .extracting("metadata.namespace").containsExactly(expected);

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
  * neither block nor throw.
  */
 public interface WorkloadListener {
-    /** What {@link WorkloadController#reports} says may have changed. Called often. */
+    /** What {@link WorkloadQueries#reports} says may have changed. Called often. */
     default void changed() {}
 
     /** A write for a workload has happened: {@code create}, {@code update}, {@code adopt} or {@code stop}. */
@@ -45,7 +45,7 @@ public interface WorkloadListener {
      */
     default void verified(int workloads, int troubled, Duration time) {}
 
-    /** What {@link WorkloadController#runRecords} returns may have changed. */
+    /** What {@link ClusterMoves#runRecords} returns may have changed. */
     default void recorded() {}
 
     /**

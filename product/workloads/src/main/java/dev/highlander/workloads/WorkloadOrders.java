@@ -22,6 +22,7 @@ import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.desired.Authors;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.guard.discovery.InjectedReports;
@@ -72,11 +73,11 @@ public final class WorkloadOrders {
     private static final int MAX_NAMED = 5;
     private static final int MAX_ATTEMPTS = 20;
 
+    private final ControllerContext context;
     private final SnapshotReader snapshots;
     private final RecordStore records;
     private final InjectedReports injected;
     private final LeaseWatch leases;
-    private final Function<WorkloadKey, List<Pod>> pods;
     private final String tenant;
     /** Whether the tenant's ConfigMap is out of reach, so that only a workload's status shows a pause. */
     private final boolean observer;
@@ -87,22 +88,24 @@ public final class WorkloadOrders {
     /** Empty if it is unknown. */
     private final String author;
 
-    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Overrides overrides, SnapshotReader snapshots,
-            RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods,
-            String tenant, boolean observer,
-            InstantSource clock, String author) {
-        this.client = client;
-        this.desiredStates = desiredStates;
-        this.overrides = overrides;
-        this.snapshots = snapshots;
-        this.records = records;
-        this.injected = injected;
-        this.leases = leases;
-        this.pods = pods;
-        this.tenant = tenant;
-        this.observer = observer;
-        this.clock = clock;
+    WorkloadOrders(ControllerContext context, String author) {
+        this.context = context;
+        this.client = context.client;
+        this.desiredStates = context.desired;
+        this.overrides = context.overrides;
+        this.snapshots = context.snapshots;
+        this.records = context.records;
+        this.injected = context.injectedReports;
+        this.leases = context.leases;
+        this.tenant = context.settings.identity().tenant();
+        this.observer = context.access != ControllerContext.Access.CLUSTER;
+        this.clock = context.clock;
         this.author = author;
+    }
+
+    /** The same commands, with an author for the runs that they start or stop and the workloads that they suspend. */
+    public WorkloadOrders by(String name) {
+        return new WorkloadOrders(context, name);
     }
 
     /** Stops a workload; its volumes stay. */
@@ -258,7 +261,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(
                     key + " runs as a container, and only a host program can be sent a signal; use `kubectl exec`");
         }
-        return new HostSignals(client).send(key, pods.apply(key), signal);
+        return new HostSignals(client).send(key, context.podsOf(key), signal);
     }
 
     /** Starts a run of a cron job now. */
@@ -346,7 +349,7 @@ public final class WorkloadOrders {
     */
     public String switchover(WorkloadKey key, Optional<String> successor) {
         try {
-            return key + ": " + Switchover.request(client, pods.apply(key), successor);
+            return key + ": " + Switchover.request(client, context.podsOf(key), successor);
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
@@ -422,7 +425,7 @@ public final class WorkloadOrders {
     }
 
     private boolean isPausedOnLease(WorkloadKey key) {
-        for (Pod pod : pods.apply(key)) {
+        for (Pod pod : context.podsOf(key)) {
             Optional<String> lease = GuardedPod.lease(pod);
             Optional<LeaseWatch.Seen> seen = lease.flatMap(name -> leases.latest(key.namespace() + "/" + name));
             if (seen.isPresent() && LeasePauses.isDirect(seen.get().record().get(LeaseRecord.Field.PAUSED))) {

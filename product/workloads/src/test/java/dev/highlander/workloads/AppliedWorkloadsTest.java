@@ -33,17 +33,19 @@ class AppliedWorkloadsTest {
         String uid = runAndStopLeader(first).getMetadata().getUid();
         WorkloadController standby = cluster.standby();
         cluster.until("nothing has changed",
-                () -> standby.applied().check(first.key()).equals(new Verdict(Set.of(uid), true)));
+                () -> standby.queries().applied().check(first.key()).equals(new Verdict(Set.of(uid), true)));
 
         for (String fields : List.of("image: v2", "image: v1, workingDir: /srv", "image: v1, suspend: true")) {
             cluster.configure(workload(kind, fields));
-            assertThat(standby.applied().check(first.key())).as(fields).isEqualTo(new Verdict(Set.of(), false));
+            assertThat(standby.queries().applied().check(first.key())).as(fields)
+                    .isEqualTo(new Verdict(Set.of(), false));
         }
         cluster.configure();
-        assertThat(standby.applied().check(first.key())).as("removed, where only a run goes on")
+        assertThat(standby.queries().applied().check(first.key())).as("removed, where only a run goes on")
                 .isEqualTo(new Verdict(kind == WorkloadKind.CRON_JOB ? Set.of(uid) : Set.of(), false));
-        standby.pruneFileWorkloads(false);
-        assertThat(standby.applied().check(first.key())).as("unlisted").isEqualTo(new Verdict(Set.of(uid), true));
+        standby.options().pruneFileWorkloads(false);
+        assertThat(standby.queries().applied().check(first.key())).as("unlisted")
+                .isEqualTo(new Verdict(Set.of(uid), true));
     }
 
     /** Their controllers could create the old pod again. */
@@ -56,7 +58,7 @@ class AppliedWorkloadsTest {
         cluster.configure(workload(kind, "image: v1, workingDir: /srv"));
         cluster.lead();
         cluster.idle();
-        Verdict verdict = cluster.leader().applied().check(first.key());
+        Verdict verdict = cluster.leader().queries().applied().check(first.key());
         assertThat(verdict.complete()).isFalse();
         assertThat(verdict.currentPods()).containsExactlyInAnyOrderElementsOf(cluster.all(Pod.class).stream()
                 .filter(pod -> pod.getSpec().getContainers().getFirst().getWorkingDir() != null)
@@ -66,7 +68,7 @@ class AppliedWorkloadsTest {
         if (kind == WorkloadKind.CRON_JOB) {
             cluster.kubelet.exit(cluster.kubelet.running("w").getFirst(), 0);
         }
-        cluster.until("it is applied", () -> cluster.leader().applied().check(first.key()).complete());
+        cluster.until("it is applied", () -> cluster.leader().queries().applied().check(first.key()).complete());
     }
 
     /** Until the StatefulSet's controller has seen the update, its status still names the old pod's revision as the wanted one. */
@@ -83,7 +85,7 @@ class AppliedWorkloadsTest {
         StatefulSet set = cluster.all(StatefulSet.class).getFirst();
         assertThat(set.getSpec().getTemplate().getSpec().getContainers().getFirst().getWorkingDir()).isEqualTo("/srv");
         assertThat(set.getStatus().getObservedGeneration()).isLessThan(set.getMetadata().getGeneration());
-        assertThat(cluster.leader().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
+        assertThat(cluster.leader().queries().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
     }
 
     /** The clock does not move, so the Job stays in its back-off. */
@@ -96,7 +98,7 @@ class AppliedWorkloadsTest {
         cluster.idle();
 
         assertThat(cluster.all(Pod.class)).allMatch(pod -> pod.getStatus().getPhase().equals("Failed"));
-        assertThat(cluster.leader().applied().check(first.key()).complete()).isFalse();
+        assertThat(cluster.leader().queries().applied().check(first.key()).complete()).isFalse();
     }
 
     private Pod runAndStopLeader(Workload workload) {

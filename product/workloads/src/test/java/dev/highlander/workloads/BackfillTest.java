@@ -125,7 +125,7 @@ class BackfillTest {
 
         assertThat(runs()).map(BackfillTest::hourOf).containsExactly(15);
         assertThat(backlog().counts().missed()).isEqualTo(2);
-        assertThat(cluster.leader().runRecords().get(KEY.toString())).endsWith(" 2027-03-01T15:59:59Z");
+        assertThat(cluster.leader().clusterMoves().runRecords().get(KEY.toString())).endsWith(" 2027-03-01T15:59:59Z");
     }
 
     @Test
@@ -167,7 +167,8 @@ class BackfillTest {
         write(spec);
         cluster.lead();
         cluster.until("it is scheduled",
-                () -> cluster.status("c").phase() == Phase.Scheduled && !cluster.leader().runRecords().isEmpty());
+                () -> cluster.status("c").phase() == Phase.Scheduled
+                        && !cluster.leader().clusterMoves().runRecords().isEmpty());
     }
 
     private void write(String spec) {

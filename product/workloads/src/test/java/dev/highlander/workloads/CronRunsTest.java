@@ -70,7 +70,7 @@ class CronRunsTest {
         cluster.apply(WorkloadKind.CRON_JOB, "c", "image: app, args: [c], schedule: '47 17 * * *'");
         cluster.lead();
         scheduled();
-        cluster.leader().defaultTimeZone(ZoneId.of("Asia/Kathmandu"));
+        cluster.leader().options().defaultTimeZone(ZoneId.of("Asia/Kathmandu"));
         cluster.until("its next run is in that zone",
                 () -> cluster.status("c").nextScheduleTime().equals("2027-03-01T12:02:00Z"));
         cluster.pass(MINUTE.multipliedBy(2));
@@ -450,7 +450,7 @@ class CronRunsTest {
         cluster.stopLeader();
         cluster.lead();
         cluster.until("it says why", () -> cluster.status("c").lastError().contains("activeDeadlineSeconds (30)"));
-        assertThat(cluster.leader().runs(KEY)).map(RecordedRun::result).containsExactly(RunResult.TimedOut);
+        assertThat(cluster.leader().queries().runs(KEY)).map(RecordedRun::result).containsExactly(RunResult.TimedOut);
     }
 
     @Test
@@ -479,7 +479,7 @@ class CronRunsTest {
         record.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("runs.cronjob.c.default").build());
         record.setSpec(RunHistory.EMPTY.withRuns(old));
         cluster.client.resource(record).create();
-        cluster.until("it is read whole", () -> cluster.leader().runs(KEY).equals(old.reversed()));
+        cluster.until("it is read whole", () -> cluster.leader().queries().runs(KEY).equals(old.reversed()));
 
         cluster.pass(MINUTE);
         complete(1);
@@ -489,7 +489,7 @@ class CronRunsTest {
         cluster.until("the second run is stored", () -> cluster.history("runs.").runs().size() == 2);
 
         assertThat(cluster.history("runs-archive.").runs()).isEqualTo(old);
-        assertThat(cluster.leader().runs(KEY)).hasSize(101).endsWith(old.get(2), old.getFirst());
+        assertThat(cluster.leader().queries().runs(KEY)).hasSize(101).endsWith(old.get(2), old.getFirst());
         cluster.delete(WorkloadKind.CRON_JOB, "c");
         cluster.until("no record is left", () -> cluster.all(WorkloadRecord.class).isEmpty());
     }
@@ -557,7 +557,7 @@ class CronRunsTest {
     @Test
     void aRunKeepsItsAuthorsThroughARetryAndAChangeOfLeaders() {
         start("schedule: '@yearly', retryDelay: 1m");
-        cluster.leader().orders("ci").run(KEY);
+        cluster.leader().orders().by("ci").run(KEY);
         cluster.kubelet.exit(running(), 3);
         awaitError("the next starts at");
         cluster.stopLeader();
@@ -566,8 +566,8 @@ class CronRunsTest {
         running();
         // A leader might end the run between the two orders.
         cluster.leader().standDown();
-        cluster.leader().orders("ops").stop(KEY, Optional.empty());
-        cluster.leader().orders("support").stop(KEY, Optional.empty());
+        cluster.leader().orders().by("ops").stop(KEY, Optional.empty());
+        cluster.leader().orders().by("support").stop(KEY, Optional.empty());
         cluster.lead();
 
         assertThat(stored(RunResult.Stopped)).extracting(RecordedRun::startedBy, RecordedRun::stoppedBy)
@@ -584,7 +584,7 @@ class CronRunsTest {
         Pod first = running();
         write("schedule: '@yearly', env: {E: e}, parameters: {A: a, B: new}");
         cluster.until("the edit is applied", () -> Map.of("A", "a", "B", "new")
-                .equals(cluster.leader().reports().getFirst().details().get("parameters")));
+                .equals(cluster.leader().queries().reports().getFirst().details().get("parameters")));
         cluster.kubelet.evict(first);
         complete(2);
         assertThat(runs()).allSatisfy(pod -> assertThat(pod.getSpec().getContainers().getFirst().getEnv())
@@ -626,7 +626,8 @@ class CronRunsTest {
 
     private void scheduled() {
         cluster.until("it is scheduled",
-                () -> cluster.status("c").phase() == Phase.Scheduled && !cluster.leader().runRecords().isEmpty());
+                () -> cluster.status("c").phase() == Phase.Scheduled
+                        && !cluster.leader().clusterMoves().runRecords().isEmpty());
     }
 
     private void write(String spec) {

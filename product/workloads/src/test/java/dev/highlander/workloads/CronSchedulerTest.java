@@ -141,7 +141,7 @@ class CronSchedulerTest {
         cluster.apply(WorkloadKind.CRON_JOB, "c",
                 "image: app, args: [c], timeZone: UTC, schedule: '1 * * * *', " + String.join(", ", fields));
         cluster.lead();
-        cluster.until("it is scheduled", () -> !cluster.leader().runRecords().isEmpty());
+        cluster.until("it is scheduled", () -> !cluster.leader().clusterMoves().runRecords().isEmpty());
         cluster.idle();
     }
 

@@ -206,8 +206,8 @@ class FencedControllerTest {
         KubernetesClient client = counting.client(new TrustedUser("c-" + epoch, List.of("system:masters",
                 "system:authenticated")));
         closed.add(client);
-        WorkloadController controller = WorkloadController.start(client, settings(epoch), wish, InstantSource.system(),
-                time, new WorkloadListener() {
+        WorkloadController controller = WorkloadController.start(client, settings(epoch), wish,
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {
                     @Override
                     public void superseded(long term, OptionalLong seen, String why) {
                         told.add(term + " " + seen.orElse(-1) + " " + why);

@@ -39,8 +39,8 @@ class ForeignObjectsTest {
         IntStream.range(0, MANY).forEach(this::createForeign);
 
         try (ControllerContext context = new ControllerContext(cluster.client, ControllerContext.Access.CLUSTER,
-                WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true), cluster.clock,
-                cluster.time, new WorkloadListener() {}, _ -> {}, _ -> {})) {
+                WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true),
+                ControllerEnvironment.of(cluster.clock, cluster.time), new WorkloadListener() {}, _ -> {}, _ -> {})) {
             cluster.until("it has listed", context.informers::synced);
             assertKeeps(context, own);
 

@@ -61,7 +61,8 @@ class GoControllerTest {
 
             try (WorkloadController controller = WorkloadController.start(client, WorkloadSettings
                     .of(new RenderIdentity("new", "test", "default"), "default", true),
-                    List.of(service("1"), QUEUE, REPORT, WORKER), InstantSource.system(), time,
+                    List.of(service("1"), QUEUE, REPORT, WORKER),
+                    ControllerEnvironment.of(InstantSource.system(), time),
                     new WorkloadListener() {})) {
                 controller.lead(new Believer(1));
                 await().untilAsserted(() -> {

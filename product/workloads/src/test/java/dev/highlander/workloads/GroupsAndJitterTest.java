@@ -137,7 +137,8 @@ class GroupsAndJitterTest {
         cluster.lead();
         cluster.idle();
         assertThat(cluster.all(Job.class)).isEmpty();
-        assertThat(cluster.leader().reports().getFirst().details()).containsEntry("nextScheduleTime", start.toString());
+        assertThat(cluster.leader().queries().reports().getFirst().details()).containsEntry("nextScheduleTime",
+                start.toString());
 
         cluster.pass(Duration.ofSeconds(2));
         assertThat(CronRunsTest.scheduledTime(started(1))).isEqualTo("2027-03-01T12:01:00Z");
@@ -154,7 +155,8 @@ class GroupsAndJitterTest {
 
     private void awaitScheduled(int count) {
         cluster.until("all are scheduled",
-                () -> cluster.all(CronJob.class).size() == count && cluster.leader().runRecords().size() == count);
+                () -> cluster.all(CronJob.class).size() == count
+                        && cluster.leader().clusterMoves().runRecords().size() == count);
     }
 
     private void awaitWaiting(String name, String other) {
@@ -164,7 +166,7 @@ class GroupsAndJitterTest {
 
     private void awaitPause(int attempt) {
         cluster.until("only the next attempt's Job and the other member's are left",
-                () -> cluster.leader().runs(key("a")).stream()
+                () -> cluster.leader().queries().runs(key("a")).stream()
                         .anyMatch(run -> run.message().startsWith("attempt " + attempt))
                         && cluster.all(Job.class).size() == 2);
     }

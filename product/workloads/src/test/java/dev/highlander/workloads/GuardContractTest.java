@@ -116,7 +116,7 @@ class GuardContractTest {
             Promises promises = new Promises(
                     new Witness("leader", "place", "id", server.host(), server.port(), "elsewhere", ""), cluster.time);
             server.start(promises, failures::add);
-            try (AutoCloseable _ = cluster.leader().serveAsWitness(promises)) {
+            try (AutoCloseable _ = cluster.leader().tasks().serveAsWitness(promises)) {
                 String witness = "leader,place,id," + server.host() + "," + server.port() + ",elsewhere,";
                 hold(Map.of(Field.DURATION_MILLIS, "900000", Field.WITNESS_TERMS, "claim,60000,key", Field.WITNESSES,
                         witness,
@@ -286,7 +286,7 @@ class GuardContractTest {
     }
 
     private WorkloadReport report() {
-        return cluster.leader().inspect(WEB).report();
+        return cluster.leader().queries().inspect(WEB).report();
     }
 
     private WorkloadStatus status() {

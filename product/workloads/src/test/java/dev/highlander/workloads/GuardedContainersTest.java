@@ -82,7 +82,7 @@ class GuardedContainersTest {
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
     void noPodIsCreatedUntilTheEntryPointOfEachSidecarIsKnown(WorkloadKind kind) {
         AtomicBoolean down = new AtomicBoolean(true);
-        cluster.standby().readImagesFrom((image, _) -> {
+        cluster.standbyWithImages((image, _) -> {
             if (image.equals("other") && down.get()) {
                 throw new IOException("its registry is down");
             }
@@ -106,7 +106,7 @@ class GuardedContainersTest {
     void theDefaultGuardReadsNoRegistry() {
         List<String> read = new CopyOnWriteArrayList<>();
         cluster.guard = new GuardConfig(true, List.of(), List.of());
-        cluster.standby().readImagesFrom((image, _) -> {
+        cluster.standbyWithImages((image, _) -> {
             read.add(image);
             throw new IOException("it is down");
         });
@@ -160,8 +160,7 @@ class GuardedContainersTest {
     @ParameterizedTest
     @EnumSource(names = {"PROCESS", "SERVICE", "PERSISTENT"})
     void aLostPodWithAnUnguardedWriterStaysAndTheStatusGivesTheRemedy(WorkloadKind kind) throws IOException {
-        cluster.standby()
-                .readImagesFrom((_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""));
+        cluster.standbyWithImages((_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""));
         lead(kind, RUN + "guard: {leaseDuration: 1h}, template: {spec: {volumes: [{name: d, hostPath: {path: /d}}],"
                 + " containers: [{name: main}, {name: sync, image: app, volumeMounts: [{name: d, mountPath: /d}]}]}}");
         Pod pod = report(awaitPods(1).getFirst(), "node", "Running", Map.of());

@@ -130,7 +130,7 @@ class HeldSuccessorTest {
     void aRunThatIsHeldBackShowsAsAFailover() throws IOException {
         loseNode(start(Shape.INJECTED_JOB));
         until("the move begins", () -> !isInUse());
-        until("the report has the phase", () -> cluster.leader().injectedReports().stream()
+        until("the report has the phase", () -> cluster.leader().queries().injectedReports().stream()
                 .anyMatch(report -> "VolumeMoving".equals(report.details().get("failoverPhase"))));
     }
 
@@ -252,7 +252,7 @@ class HeldSuccessorTest {
         loseNode(start(Shape.INJECTED_STATEFUL_SET));
         until("the move begins", () -> !isInUse());
         cluster.client.apps().statefulSets().inNamespace("default").withName("db").delete();
-        until("the workload is gone", () -> pods().isEmpty() && cluster.leader().injectedReports().isEmpty());
+        until("the workload is gone", () -> pods().isEmpty() && cluster.leader().queries().injectedReports().isEmpty());
         assertHeldFor(Duration.ofSeconds(10));
         assertThat(holds()).hasSize(1);
 
@@ -388,7 +388,8 @@ class HeldSuccessorTest {
     }
 
     private String blocked() {
-        Optional<WorkloadStatus> injected = cluster.leader().injectedReports().stream().map(WorkloadReport::status)
+        Optional<WorkloadStatus> injected = cluster.leader().queries().injectedReports().stream()
+                .map(WorkloadReport::status)
                 .findFirst();
         return injected.orElse(cluster.status("db")).condition(Condition.FAILOVER_BLOCKED)
                 .map(condition -> condition.reason() + ": " + condition.message()).orElse("");

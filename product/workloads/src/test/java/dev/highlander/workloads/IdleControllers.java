@@ -30,7 +30,7 @@ final class IdleControllers {
         Versions stored = Versions.read(client);
         for (WorkloadController controller : controllers) {
             if (!hasLeases(controller.context(), stored.leases)
-                    || !stored.pods.entrySet().containsAll(versionsByName(controller.pods()).entrySet())
+                    || !stored.pods.entrySet().containsAll(versionsByName(controller.queries().pods()).entrySet())
                     || !controller.isIdle()) {
                 return false;
             }
@@ -42,8 +42,8 @@ final class IdleControllers {
     /** Has these leaders reconcile every workload once more, so that a test can check what they did not do. */
     static void reconcileAll(KubernetesClient client, WorkloadController... controllers) {
         for (WorkloadController controller : controllers) {
-            await("its caches are synced").until(controller::synced);
-            controller.recheck(_ -> true);
+            await("its caches are synced").until(controller.queries()::synced);
+            controller.tasks().recheck(_ -> true);
         }
         await("the controllers are idle").until(() -> areIdle(List.of(controllers), client));
     }

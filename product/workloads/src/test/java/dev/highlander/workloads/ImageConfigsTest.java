@@ -212,7 +212,8 @@ class ImageConfigsTest {
             cluster.client.resource(await(cluster, "first")).editStatus(pod -> GuardedPods.in(pod, "Pending",
                     Map.of("highlander-gate", "{waiting: {reason: ErrImagePull}}")));
             awaitImages(cluster, pinned("a"));
-            assertThat(GuardedPod.image(await(cluster, "first").getSpec())).contains(WorkloadSettings.DEFAULT_GUARD_IMAGE);
+            assertThat(GuardedPod.image(await(cluster, "first").getSpec()))
+                    .contains(WorkloadSettings.DEFAULT_GUARD_IMAGE);
         }
     }
 
@@ -282,14 +283,13 @@ class ImageConfigsTest {
     }
 
     private void lead(WorkloadCluster cluster) {
-        cluster.standby()
-                .readImagesFrom((image, _) -> (image.startsWith(OTHER_REGISTRY) ? Optional.of("c") : version)
-                        .filter(_ -> !unauthorized)
-                        .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
-                                List.of(), ""))
-                        .orElseThrow(() -> unauthorized
-                                ? new ImageConfig.UnauthorizedException("it rejects the credentials", new IOException())
-                                : new IOException("it is down")));
+        cluster.standbyWithImages((image, _) -> (image.startsWith(OTHER_REGISTRY) ? Optional.of("c") : version)
+                .filter(_ -> !unauthorized)
+                .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
+                        List.of(), ""))
+                .orElseThrow(() -> unauthorized
+                        ? new ImageConfig.UnauthorizedException("it rejects the credentials", new IOException())
+                        : new IOException("it is down")));
         cluster.lead();
     }
 

@@ -56,14 +56,15 @@ class InjectedWorkloadsTest {
             Pod pod = pods(cluster, "app", "web").getFirst();
             hold(cluster, pod, FIRST_EPOCH, Duration.ofSeconds(15));
             cluster.until("it is healthy",
-                    () -> cluster.leader().injectedReports().stream().anyMatch(report -> report.status().healthy()));
+                    () -> cluster.leader().queries().injectedReports().stream()
+                            .anyMatch(report -> report.status().healthy()));
 
-            assertThat(cluster.leader().injectedReports()).singleElement().satisfies(report -> {
+            assertThat(cluster.leader().queries().injectedReports()).singleElement().satisfies(report -> {
                 assertThat(report.key()).isEqualTo(WEB);
                 assertThat(report.details()).containsEntry("holder", pod.getMetadata().getName())
                         .containsEntry("guarded", true);
             });
-            assertThat(cluster.leader().inspect(WEB).holders().tenures()).extracting(Tenure::pod)
+            assertThat(cluster.leader().queries().inspect(WEB).holders().tenures()).extracting(Tenure::pod)
                     .contains(pod.getMetadata().getName());
             assertThatThrownBy(() -> cluster.leader().orders().suspend(WEB)).hasMessageContaining("kubectl or Helm");
 
@@ -90,20 +91,21 @@ class InjectedWorkloadsTest {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             cluster.client.resource(standbys(2)).create();
             cluster.lead();
-            await().untilAsserted(() -> assertThat(cluster.leader().injectedReports()).singleElement()
+            await().untilAsserted(() -> assertThat(cluster.leader().queries().injectedReports()).singleElement()
                     .satisfies(report -> assertThat(report.status().conditions().toString())
                             .contains("delete Deployment web-standby")));
 
             Deployment web = cluster.client.resource(injected("web", Map.of())).create();
             await().untilAsserted(
-                    () -> assertThat(cluster.leader().injectedReports()).singleElement().satisfies(report -> {
+                    () -> assertThat(cluster.leader().queries().injectedReports()).singleElement().satisfies(report -> {
                         assertThat(report.key()).isEqualTo(WEB);
                         assertThat(report.status().replicas()).isEqualTo(3);
                         assertThat(report.details()).containsEntry("guardedContainers", List.of("main"));
                     }));
 
             cluster.client.resource(web).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"replicas\": 0}}");
-            await().until(() -> cluster.leader().injectedReports().getFirst().status().phase() == Phase.Suspended);
+            await().until(
+                    () -> cluster.leader().queries().injectedReports().getFirst().status().phase() == Phase.Suspended);
         }
     }
 
@@ -120,12 +122,12 @@ class InjectedWorkloadsTest {
                 return !cluster.timelines().isEmpty();
             });
             String version = cluster.timelines().getFirst().getMetadata().getResourceVersion();
-            HolderHistory.Known before = cluster.leader().inspect(WEB).holders();
+            HolderHistory.Known before = cluster.leader().queries().inspect(WEB).holders();
 
             cluster.stopLeader();
             cluster.pass(Duration.ofMinutes(1));
             cluster.lead();
-            cluster.until("it is restored", () -> cluster.leader().inspect(WEB).holders().equals(before));
+            cluster.until("it is restored", () -> cluster.leader().queries().inspect(WEB).holders().equals(before));
             cluster.idle();
             cluster.pass(Duration.ofSeconds(2));
             cluster.idle();
@@ -148,7 +150,7 @@ class InjectedWorkloadsTest {
             // An event is named by its object and its time, and the Deployment has one already.
             cluster.pass(Duration.ofSeconds(1));
             hold(cluster, pod, FIRST_EPOCH, Duration.ofHours(1));
-            cluster.until("the leader has seen the holder", () -> cluster.leader().injectedReports().stream()
+            cluster.until("the leader has seen the holder", () -> cluster.leader().queries().injectedReports().stream()
                     .anyMatch(report -> report.details().containsKey("protection")));
 
             hold(cluster, pod, FIRST_EPOCH + 1, Duration.ofHours(1));

@@ -129,7 +129,7 @@ abstract class LabelFixture {
     }
 
     void lead() {
-        cluster.standby().readImagesFrom(this::readImage);
+        cluster.standbyWithImages(this::readImage);
         cluster.lead();
     }
 

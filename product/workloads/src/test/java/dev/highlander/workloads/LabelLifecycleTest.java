@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -56,12 +57,13 @@ class LabelLifecycleTest extends LabelFixture {
 
         Pod oldController = new PodBuilder(pod).editSpec().editFirstContainer().withImage("old").endContainer()
                 .endSpec().build();
-        cluster.standby().readImagesFrom(this::readImage);
-        cluster.leader().trackControllers(() -> List.of(pod, oldController));
+        List<Pod> controllers = new CopyOnWriteArrayList<>(List.of(pod, oldController));
+        cluster.standby(
+                environment -> environment.withRegistries(this::readImage).withControllerPods(() -> controllers));
         cluster.lead();
         cluster.until("it is followed", () -> stored(set).has("current"));
         assertThat(record().getMetadata().getUid()).isEqualTo(old.getMetadata().getUid());
-        cluster.leader().trackControllers(() -> List.of(pod));
+        controllers.remove(oldController);
         cluster.until("the record is recreated", () -> stored(set).path("ownsNoRights").asBoolean());
 
         assertThat(main(guard(pod)).getImage()).isEqualTo("db:1@sha256:b");

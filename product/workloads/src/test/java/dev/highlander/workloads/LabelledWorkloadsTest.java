@@ -241,7 +241,8 @@ class LabelledWorkloadsTest extends LabelFixture {
                 .require();
         assertThat(role.getRules().getFirst().getResourceNames()).contains("guard.statefulset.db",
                 "guard.statefulset.db.1");
-        assertThat(cluster.leader().injectedReports()).singleElement().matches(report -> !report.status().healthy());
+        assertThat(cluster.leader().queries().injectedReports()).singleElement()
+                .matches(report -> !report.status().healthy());
 
         digest = "";
         assertThat(review(with(set.deepCopy(), MAIN + "workingDir", "/data"), true).path("warnings").toString())

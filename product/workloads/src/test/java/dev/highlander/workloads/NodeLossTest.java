@@ -92,7 +92,8 @@ class NodeLossTest {
             cluster.until("it is told", () -> !cluster.status("job").guard().lastFailoverOutage().isEmpty());
             assertThat(cluster.status("job").guard().lastFailoverOutageMillis())
                     .isBetween(23_000L, 24_000L);
-            assertThat(cluster.leader().expectedOutage(guarded("job").key())).extractingByKey("parts").asString()
+            assertThat(cluster.leader().queries().expectedOutage(guarded("job").key())).extractingByKey("parts")
+                    .asString()
                     .contains("part=lease, time=1 h");
         }
     }
@@ -155,7 +156,7 @@ class NodeLossTest {
                 cluster.time, cluster.clock);
         lease.hold("claim", true);
         cluster.until(name + " holds",
-                () -> holder(cluster, name).equals(pod.getMetadata().getName()) && !cluster.leader()
+                () -> holder(cluster, name).equals(pod.getMetadata().getName()) && !cluster.leader().queries()
                         .inspect(guarded(name).key()).holders().tenures().isEmpty());
         return lease;
     }

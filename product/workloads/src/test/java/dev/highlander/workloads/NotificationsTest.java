@@ -97,7 +97,7 @@ class NotificationsTest {
         tickUntil(() -> !events().isEmpty());
 
         assertThat(events()).containsExactly("worker GaveUp");
-        assertThat(cluster.leader().sendNotifications(sender).unsaved()).isTrue();
+        assertThat(cluster.leader().tasks().sendNotifications(sender, Map.of()).unsaved()).isTrue();
     }
 
     @Test
@@ -178,7 +178,7 @@ class NotificationsTest {
         problems = Map.of();
         for (String namespace : List.of("kube-system", "default", "kube-system")) {
             cluster.stopLeader();
-            cluster.standby().runsIn(namespace);
+            cluster.standby(environment -> environment.withPodNamespace(namespace));
             cluster.lead();
             assertThat(isDrained()).isEqualTo(namespace.equals("default"));
         }
@@ -239,7 +239,7 @@ class NotificationsTest {
         cluster.lead();
         cluster.idle();
         assertThat(cluster.kubelet.started("work")).isEmpty();
-        assertThat(cluster.leader().describeEdit(List.of(renamed.key()), List.of())).containsExactly(
+        assertThat(cluster.leader().queries().describeEdit(List.of(renamed.key()), List.of())).containsExactly(
                 "process default/b is still suspended, as process default/a was; `highlander resume default/b` ends that");
 
         cluster.failing = _ -> false;
@@ -260,7 +260,7 @@ class NotificationsTest {
         new Injector(
                 new InjectOptions(agent, Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
                         Optional.empty(), List.of(), Optional.empty(), Optional.empty(), false, true, false),
-                cluster.standby().context().registries, _ -> {}).inject(manifest);
+                cluster.standby().context().environment.registries(), _ -> {}).inject(manifest);
         cluster.client.resourceList(manifest.text()).inNamespace("default").create();
     }
 
@@ -280,13 +280,13 @@ class NotificationsTest {
     private void tickUntil(BooleanSupplier condition) {
         cluster.until("the receiver has it", () -> {
             cluster.pass(Duration.ofSeconds(20));
-            var _ = cluster.leader().sendNotifications(sender, problems);
+            var _ = cluster.leader().tasks().sendNotifications(sender, problems);
             return condition.getAsBoolean();
         });
     }
 
     private boolean isDrained() {
-        return cluster.leader().sendNotifications(sender, problems).outboxes().values().stream()
+        return cluster.leader().tasks().sendNotifications(sender, problems).outboxes().values().stream()
                 .allMatch(outbox -> outbox.entries().isEmpty());
     }
 

@@ -118,14 +118,14 @@ class ObjectUpdatesTest {
         cluster.until("it runs", () -> cluster.status("w").healthy());
         cluster.stopLeader();
         cluster.configure();
-        cluster.standby().pruneFileWorkloads(false);
+        cluster.standby().options().pruneFileWorkloads(false);
         cluster.lead();
         cluster.until("it says why it does not look after it",
                 () -> cluster.status("w").lastError().contains("no config file"));
         cluster.idle();
         assertThat(cluster.kubelet.running("w")).hasSize(1);
 
-        cluster.leader().pruneFileWorkloads(true);
+        cluster.leader().options().pruneFileWorkloads(true);
         cluster.until("it is removed", () -> cluster.all(Pod.class).isEmpty());
     }
 

@@ -138,7 +138,7 @@ class OutdatedRunsTest {
     private Pod startRun(String image) {
         write(image);
         cluster.lead();
-        cluster.until("it is scheduled", () -> !cluster.leader().runRecords().isEmpty());
+        cluster.until("it is scheduled", () -> !cluster.leader().clusterMoves().runRecords().isEmpty());
         cluster.pass(MINUTE);
         cluster.until("it has a pod", () -> !cluster.all(Pod.class).isEmpty());
         return onlyPod();

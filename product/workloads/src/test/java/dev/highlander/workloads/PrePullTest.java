@@ -90,7 +90,8 @@ class PrePullTest {
         cluster.until("it pulls " + image,
                 () -> cluster.all(DaemonSet.class).stream()
                         .flatMap(set -> set.getSpec().getTemplate().getSpec().getContainers().stream())
-                        .map(Container::getImage).toList().equals(List.of(image, WorkloadSettings.DEFAULT_GUARD_IMAGE)));
+                        .map(Container::getImage).toList()
+                        .equals(List.of(image, WorkloadSettings.DEFAULT_GUARD_IMAGE)));
     }
 
     private static List<String> running(WorkloadCluster cluster) {

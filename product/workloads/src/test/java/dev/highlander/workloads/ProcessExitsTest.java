@@ -62,7 +62,8 @@ class ProcessExitsTest {
                 .extracting(OwnerReference::getController).containsExactly(true);
         cluster.kubelet.exit(pod, 0);
         cluster.until("it has completed",
-                () -> cluster.status("p").phase() == Phase.Completed && !cluster.leader().runRecords().isEmpty());
+                () -> cluster.status("p").phase() == Phase.Completed
+                        && !cluster.leader().clusterMoves().runRecords().isEmpty());
         cluster.stopLeader();
         cluster.client.resource(pod).delete();
         cluster.until("the pod is gone", () -> cluster.all(Pod.class).isEmpty());
@@ -128,10 +129,10 @@ class ProcessExitsTest {
     @Test
     void aWorkloadThatIsRemovedAndAddedAgainRunsAgain() {
         cluster.kubelet.exit(start(""), 0);
-        cluster.until("it has completed", () -> !cluster.leader().runRecords().isEmpty());
+        cluster.until("it has completed", () -> !cluster.leader().clusterMoves().runRecords().isEmpty());
         cluster.configure();
         cluster.all(WorkloadProcess.class).forEach(resource -> cluster.client.resource(resource).delete());
-        cluster.until("its record is gone", () -> cluster.leader().workloads().isEmpty()
+        cluster.until("its record is gone", () -> cluster.leader().queries().workloads().isEmpty()
                 && cluster.all(WorkloadRecord.class).stream()
                         .noneMatch(record -> record.getMetadata().getName().startsWith("process.")));
         write("");
@@ -147,7 +148,7 @@ class ProcessExitsTest {
             return !cluster.timelines().isEmpty();
         });
         WorkloadKey key = new WorkloadKey(WorkloadKind.PROCESS, "default", "p");
-        HolderHistory.Known before = cluster.leader().inspect(key).holders();
+        HolderHistory.Known before = cluster.leader().queries().inspect(key).holders();
         assertThat(before.tenures()).extracting(Tenure::pod).containsExactly("p-pod");
 
         cluster.stopLeader();
@@ -155,7 +156,7 @@ class ProcessExitsTest {
         cluster.until("the pod is gone", () -> cluster.all(Pod.class).isEmpty());
         cluster.pass(Duration.ofHours(1));
         cluster.lead();
-        cluster.until("it is restored", () -> cluster.leader().inspect(key).holders()
+        cluster.until("it is restored", () -> cluster.leader().queries().inspect(key).holders()
                 .equals(new HolderHistory.Known(before.since(), before.tenures(), Set.of(""))));
 
         cluster.configure();

@@ -85,14 +85,14 @@ class RefusedWorkloadsTest {
 
     @Test
     void amongSeveralServersAHostProgramMustSayWhereItRuns() {
-        cluster.standby().severalServers(true);
+        cluster.standby().options().severalServers(true);
         cluster.apply(WorkloadKind.PROCESS, "anywhere", "command: [run], args: [a]");
         cluster.apply(WorkloadKind.PROCESS, "placed", "command: [run], args: [b], server: node");
         cluster.lead();
         cluster.until("only one has a pod",
                 () -> cluster.reason("anywhere").equals("NoServerChosen") && cluster.all(Pod.class).size() == 1);
 
-        cluster.leader().severalServers(false);
+        cluster.leader().options().severalServers(false);
         cluster.until("both have a pod", () -> cluster.all(Pod.class).size() == 2);
     }
 

@@ -40,7 +40,7 @@ class RemovedJobsTest {
         Workload twin = Workloads.process("{name: twin, image: app, args: [backup]}");
         cluster.configure(renamed, worker, twin);
         cluster.until("the worker runs", () -> cluster.kubelet.running("w").size() == 1);
-        assertThat(cluster.leader().describeEdit(List.of(renamed.key(), worker.key(), twin.key()), List.of()))
+        assertThat(cluster.leader().queries().describeEdit(List.of(renamed.key(), worker.key(), twin.key()), List.of()))
                 .hasSize(3).contains("cronjob default/new waits until cronjob default/old has finished its run")
                 .first().asString().endsWith("goes on; `highlander stop default/old` ends it");
 
@@ -48,14 +48,15 @@ class RemovedJobsTest {
         cluster.pass(MINUTE.multipliedBy(2));
         // As a server with a shared store starts: the saved workloads come later.
         cluster.configure();
-        cluster.standby().pruneFileWorkloads(false);
+        cluster.standby().options().pruneFileWorkloads(false);
         cluster.configure(renamed, worker, twin);
-        cluster.leader().pruneFileWorkloads(true);
+        cluster.leader().options().pruneFileWorkloads(true);
         cluster.lead();
         cluster.idle();
         assertThat(cluster.kubelet.running("backup")).hasSize(1).isEqualTo(cluster.kubelet.started("backup"));
         assertThat(cluster.reason("new")).isEqualTo("Moving");
-        assertThat(cluster.leader().stoppingReports()).singleElement().matches(report -> report.status().healthy());
+        assertThat(cluster.leader().queries().stoppingReports()).singleElement()
+                .matches(report -> report.status().healthy());
 
         cluster.kubelet.exit(run, 0);
         cluster.until("the new job runs", () -> cluster.kubelet.running("other").size() == 1);
@@ -72,7 +73,7 @@ class RemovedJobsTest {
         cluster.idle();
         cluster.pass(Duration.ofDays(29));
         cluster.idle();
-        assertThat(cluster.leader().removedJobReports("old")).hasSize(1);
+        assertThat(cluster.leader().queries().removedJobReports("old")).hasSize(1);
 
         cluster.configure(OLD);
         cluster.until("it is scheduled", () -> cluster.status("old").phase() == Phase.Scheduled);
@@ -110,7 +111,7 @@ class RemovedJobsTest {
         cluster.pass(MINUTE);
         cluster.until("it has a pod", () -> cluster.all(Pod.class).size() == 1);
         cluster.configure(job("new", "other"));
-        assertThat(cluster.leader().applied().check(KEY).currentPods()).isEmpty();
+        assertThat(cluster.leader().queries().applied().check(KEY).currentPods()).isEmpty();
         cluster.pass(Duration.ofSeconds(15));
         cluster.until("the new job is scheduled", () -> cluster.status("new").phase() == Phase.Scheduled);
         assertThat(cluster.kubelet.started("backup")).isEmpty();
@@ -139,7 +140,7 @@ class RemovedJobsTest {
     }
 
     private List<RunResult> results() {
-        return cluster.leader().runs(KEY).stream().map(RecordedRun::result).toList();
+        return cluster.leader().queries().runs(KEY).stream().map(RecordedRun::result).toList();
     }
 
     private static Workload job(String name, String program) {

@@ -88,7 +88,7 @@ class RestoreTest {
         Backup backup = completeAndDelete();
         cluster.beforeNextWrite.add(() -> {
             backup.only(WorkloadRecord.class).restore(0);
-            await().atMost(Duration.ofMinutes(1)).until(() -> !cluster.leader().runRecords().isEmpty());
+            await().atMost(Duration.ofMinutes(1)).until(() -> !cluster.leader().clusterMoves().runRecords().isEmpty());
         });
 
         backup.only(WorkloadProcess.class).restore(100);

@@ -129,7 +129,7 @@ class ServerPlacementTest {
         startRun("concurrencyPolicy: Allow");
         Pod claimed = claim(bind(nextPod(), "one"));
         silenceServerOne();
-        cluster.leader().recheck(_ -> true);
+        cluster.leader().tasks().recheck(_ -> true);
         cluster.pass(Duration.ZERO);
         assertThat(cluster.all(Pod.class)).containsExactly(claimed);
     }
@@ -141,7 +141,7 @@ class ServerPlacementTest {
         Pod pod = bind(nextPod(), "one");
         cluster.pass(Duration.ZERO);
         silenceServerOne();
-        cluster.leader().recheck(_ -> true);
+        cluster.leader().tasks().recheck(_ -> true);
         cluster.pass(Duration.ZERO);
         assertThat(cluster.all(Pod.class)).extracting(stored -> stored.getMetadata().getUid())
                 .containsExactly(pod.getMetadata().getUid());
@@ -280,7 +280,7 @@ class ServerPlacementTest {
     }
 
     private RecordedRun run() {
-        return cluster.leader().runs(new WorkloadKey(WorkloadKind.CRON_JOB, "default", "w")).getFirst();
+        return cluster.leader().queries().runs(new WorkloadKey(WorkloadKind.CRON_JOB, "default", "w")).getFirst();
     }
 
     private void reboot(String server) {
@@ -290,7 +290,7 @@ class ServerPlacementTest {
                     .setLastHeartbeatTime(cluster.clock.instant().plusSeconds(60).toString());
             return node;
         });
-        cluster.leader().recheck(_ -> true);
+        cluster.leader().tasks().recheck(_ -> true);
         cluster.pass(Duration.ZERO);
     }
 

@@ -137,7 +137,7 @@ class StatusTest {
             return cluster.all(WorkloadProcess.class).getFirst().getStatus().condition(Condition.READY)
                     .filter(ready -> ready.reason().equals("ReconcileError")).isPresent();
         });
-        assertThat(cluster.leader().failure()).isPresent();
+        assertThat(cluster.leader().queries().failure()).isPresent();
     }
 
     @ParameterizedTest
@@ -152,7 +152,7 @@ class StatusTest {
 
         cluster.until("it says so", () -> cluster.reason("p").equals("NamespaceTerminating"));
         assertThat(cluster.status("p").phase()).isEqualTo(Phase.Stopping);
-        assertThat(cluster.leader().failure()).isEmpty();
+        assertThat(cluster.leader().queries().failure()).isEmpty();
     }
 
     private Deployment deployment() {

@@ -71,8 +71,9 @@ class TenantsTest {
         await().untilAsserted(() -> assertThat(objects()).hasSize(6));
         Map<String, String> before = objects();
 
-        assertThat(ann.reports()).extracting(report -> report.key().namespace()).containsExactly("ann", "ann");
-        assertThat(bob.pods()).extracting(pod -> pod.getMetadata().getNamespace()).containsExactly("bob");
+        assertThat(ann.queries().reports()).extracting(report -> report.key().namespace()).containsExactly("ann",
+                "ann");
+        assertThat(bob.queries().pods()).extracting(pod -> pod.getMetadata().getNamespace()).containsExactly("bob");
         bob.configure(List.of());
         await().untilAsserted(() -> assertThat(objects().keySet()).allMatch(name -> name.contains(" ann/")).hasSize(3));
         assertThat(before).containsAllEntriesOf(objects());
@@ -109,10 +110,10 @@ class TenantsTest {
         WorkloadController ann = lead("ann", 1, "both", all("both"));
         await().untilAsserted(() -> assertThat(objects()).hasSize(3));
         // The Deployment's status is the last write.
-        await().until(() -> ann.reports("s").getFirst().status().healthy());
+        await().until(() -> ann.queries().reports("s").getFirst().status().healthy());
         Map<String, String> before = versions();
         WorkloadController bob = lead("bob", 9, "both", all("both"));
-        await().untilAsserted(() -> assertThat(bob.reports()).hasSize(2).allSatisfy(report -> {
+        await().untilAsserted(() -> assertThat(bob.queries().reports()).hasSize(2).allSatisfy(report -> {
             assertThat(report.status().phase()).isEqualTo(Phase.Refused);
             assertThat(report.status().lastError()).contains("tenant ann");
         }));
@@ -128,7 +129,7 @@ class TenantsTest {
         String owner = person.pods().inNamespace("both").withName("p-pod").get().getMetadata().getLabels()
                 .get(Marks.TENANT);
         WorkloadController other = "ann".equals(owner) ? bob : ann;
-        await("the other tenant has let go of it").until(() -> other.reports().isEmpty());
+        await("the other tenant has let go of it").until(() -> other.queries().reports().isEmpty());
         IdleControllers.reconcileAll(person, ann, bob);
         assertThat(resource("both", "p").getMetadata().getLabels()).containsEntry(Marks.TENANT, owner);
         assertThat(person.pods().inNamespace("both").list().getItems()).hasSize(1);
@@ -153,7 +154,7 @@ class TenantsTest {
         create("bob", "secret", "bob");
         WorkloadController ann = lead("ann", 1, "ann", List.of(Workloads.process(
                 "{name: p, namespace: ann, workloadCRDRef: {kind: WorkloadProcess, name: secret, namespace: bob}}")));
-        await().untilAsserted(() -> assertThat(ann.reports()).singleElement().satisfies(report -> assertThat(
+        await().untilAsserted(() -> assertThat(ann.queries().reports()).singleElement().satisfies(report -> assertThat(
                 report.status().lastError()).contains("bob/secret, which does not exist or is another tenant's")));
         assertThat(objects()).isEmpty();
     }
@@ -178,8 +179,8 @@ class TenantsTest {
     void aConfigurationFindsAResourceThatTheCacheHasDropped() {
         IntStream.range(100, 400).forEach(number -> create("bob", "pattern-" + number, ""));
         WorkloadController ann = lead("ann", 1, "ann", List.of());
-        await().until(ann::synced);
-        assertThat(ann.foreignResources()).hasSize(200).extracting(resource -> resource.key().name())
+        await().until(ann.queries()::synced);
+        assertThat(ann.queries().foreignResources()).hasSize(200).extracting(resource -> resource.key().name())
                 .doesNotContain("pattern-100");
 
         ann.configure(List.of(Workloads.process("{name: p, namespace: ann, image: fallback, command: [run],"
@@ -202,15 +203,16 @@ class TenantsTest {
         WorkloadController bob = lead("bob", 1, "both", List.of(Workloads.process(
                 "{name: p-q, namespace: both, image: x, command: [run]}")));
         await().untilAsserted(() -> assertThat(objects()).hasSize(2));
-        await().untilAsserted(() -> assertThat(ann.pods()).hasSize(1));
-        await().untilAsserted(() -> assertThat(bob.concerns(about("Pod", "p-q-pod"))).isTrue());
-        await().untilAsserted(() -> assertThat(ann.concerns(about("Pod", "p-q-pod"))).as("though p is its").isFalse());
-        assertThat(bob.concerns(about("Pod", "p-pod"))).isFalse();
-        assertThat(ann.concerns(about("Job", "p-29965060"))).as("by its name").isTrue();
-        assertThat(ann.concerns(about("PersistentVolumeClaim", "data-p-0"))).isTrue();
-        assertThat(ann.concerns(about("Job", "data-p-0"))).isFalse();
-        assertThat(ann.concerns(about("ConfigMap", "highlander-fence-ann"))).isTrue();
-        assertThat(bob.concerns(about("ConfigMap", "highlander-fence-ann"))).isFalse();
+        await().untilAsserted(() -> assertThat(ann.queries().pods()).hasSize(1));
+        await().untilAsserted(() -> assertThat(bob.queries().concerns(about("Pod", "p-q-pod"))).isTrue());
+        await().untilAsserted(
+                () -> assertThat(ann.queries().concerns(about("Pod", "p-q-pod"))).as("though p is its").isFalse());
+        assertThat(bob.queries().concerns(about("Pod", "p-pod"))).isFalse();
+        assertThat(ann.queries().concerns(about("Job", "p-29965060"))).as("by its name").isTrue();
+        assertThat(ann.queries().concerns(about("PersistentVolumeClaim", "data-p-0"))).isTrue();
+        assertThat(ann.queries().concerns(about("Job", "data-p-0"))).isFalse();
+        assertThat(ann.queries().concerns(about("ConfigMap", "highlander-fence-ann"))).isTrue();
+        assertThat(bob.queries().concerns(about("ConfigMap", "highlander-fence-ann"))).isFalse();
     }
 
     private static ObjectReference about(String kind, String name) {
@@ -232,7 +234,7 @@ class TenantsTest {
                 new Epoch(epoch)).toCompletableFuture().join();
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity(tenant + "-" + epoch, "test", tenant), namespace, false), wish,
-                InstantSource.system(), time, new WorkloadListener() {});
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
         closed.add(controller);
         controller.lead(new Believer(epoch));
         return controller;

@@ -114,6 +114,6 @@ class UnfencedVolumeTest {
     }
 
     private WorkloadReport report(WorkloadKind kind) {
-        return cluster.leader().inspect(new WorkloadKey(kind, "default", "db")).report();
+        return cluster.leader().queries().inspect(new WorkloadKey(kind, "default", "db")).report();
     }
 }

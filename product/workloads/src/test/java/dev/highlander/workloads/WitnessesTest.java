@@ -66,7 +66,7 @@ class WitnessesTest {
         Promises promises = new Promises(
                 new Witness("standby", "place", "id", server.host(), server.port(), "elsewhere", ""), cluster.time);
         server.start(promises, failures::add);
-        try (AutoCloseable _ = standby.serveAsWitness(promises)) {
+        try (AutoCloseable _ = standby.tasks().serveAsWitness(promises)) {
             cluster.until("it is offered", () -> guard().protectionMessage().contains("has not reached standby"));
             agent.hold("gate", false);
             protocol.maintain(Optional.empty());
@@ -74,7 +74,7 @@ class WitnessesTest {
             cluster.until("it is protected", () -> guard().protection().equals("Protected"));
             assertThat(guard().witnesses()).containsExactly("standby");
             cluster.until("the standby shows the holder too",
-                    () -> "job-pod".equals(standby.reports().getFirst().details().get("holder")));
+                    () -> "job-pod".equals(standby.queries().reports().getFirst().details().get("holder")));
             assertThat(record().duration()).isEqualTo(TOLERANCE);
 
             for (int i = 0; i < 3; i++) {
@@ -82,7 +82,7 @@ class WitnessesTest {
                 assertThat(agent.extend("gate").duration()).isEqualTo(LEASE);
             }
             cluster.until("it runs on witnesses", () -> guard().protection().equals("OnWitnesses"));
-            assertThat(standby.reports().getFirst().details()).containsEntry("protection", "OnWitnesses");
+            assertThat(standby.queries().reports().getFirst().details()).containsEntry("protection", "OnWitnesses");
             assertThat(guard().holder()).isEqualTo("job-pod");
             assertThat(record().isFree()).isFalse();
 

@@ -38,6 +38,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -65,6 +66,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,13 +192,24 @@ final class WorkloadCluster implements AutoCloseable {
 
     /** Starts a controller that watches only. */
     WorkloadController standby() {
+        return standby(UnaryOperator.identity());
+    }
+
+    /** The same, with changes to its environment. */
+    WorkloadController standby(UnaryOperator<ControllerEnvironment> change) {
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-" + (epoch + controllers.size()), name, "default"),
                         "default", true).withGuard(guard),
-                file, () -> clock.instant().plus(skew), time, new WorkloadListener() {});
+                file, change.apply(ControllerEnvironment.of(() -> clock.instant().plus(skew), time)),
+                new WorkloadListener() {});
         controllers.add(controller);
-        await().pollInterval(Duration.ofMillis(5)).until(controller::synced);
+        await().pollInterval(Duration.ofMillis(5)).until(controller.queries()::synced);
         return controller;
+    }
+
+    /** The same, with a registry. */
+    void standbyWithImages(ImageConfig.Source registries) {
+        standby(environment -> environment.withRegistries(registries));
     }
 
     /** Lets the oldest controller lead, above the fence as an election does; starts one if there is none. */
@@ -233,7 +246,7 @@ final class WorkloadCluster implements AutoCloseable {
     void skew(Duration offset) {
         skew = offset;
         // Timers follow the monotonic clock, which this does not move.
-        leader().recheck(_ -> true);
+        leader().tasks().recheck(_ -> true);
     }
 
     /** Sets the time of day back for the API server and all controllers. The monotonic clock goes on. */
@@ -242,7 +255,7 @@ final class WorkloadCluster implements AutoCloseable {
             now.updateAndGet(before -> before.minus(step));
             setBack = setBack.plus(step);
         }
-        leader().recheck(_ -> true);
+        leader().tasks().recheck(_ -> true);
     }
 
     /** Records a Warning about a pod, as its kubelet would. */
@@ -264,7 +277,7 @@ final class WorkloadCluster implements AutoCloseable {
     void delete(WorkloadKind kind, String name) {
         var resource = client.resources(CustomResources.type(kind)).inNamespace("default").withName(name);
         resource.delete();
-        until(name + " is gone", () -> resource.get() == null && leader().reports(name).isEmpty());
+        until(name + " is gone", () -> resource.get() == null && leader().queries().reports(name).isEmpty());
     }
 
     WorkloadController leader() {
@@ -292,7 +305,7 @@ final class WorkloadCluster implements AutoCloseable {
                 .untilAsserted(() -> {
                     kubelet.sync();
                     assertThat(condition.getAsBoolean()).as(() -> kubelet + "\n"
-                            + controllers.stream().limit(1).map(WorkloadController::reports).toList()).isTrue();
+                            + controllers.stream().limit(1).map(first -> first.queries().reports()).toList()).isTrue();
                 });
     }
 
@@ -305,7 +318,7 @@ final class WorkloadCluster implements AutoCloseable {
 
     /** The status of the workload of that name. */
     WorkloadStatus status(String name) {
-        return leader().reports().stream().filter(report -> report.key().name().equals(name))
+        return leader().queries().reports().stream().filter(report -> report.key().name().equals(name))
                 .map(WorkloadReport::status).findFirst().orElse(WorkloadStatus.UNKNOWN);
     }
 

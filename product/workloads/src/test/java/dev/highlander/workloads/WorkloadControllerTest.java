@@ -72,7 +72,7 @@ class WorkloadControllerTest {
         assertThat(pod.at("/metadata/labels").toString()).contains("\"managed-by\":\"k8-highlander\"",
                 "\"controller-id\":\"c-1\"",
                 "\"app\":\"p\"", "\"cluster-name\":\"test\"");
-        await().until(() -> controller.controller.reports().getFirst().status().healthy());
+        await().until(() -> controller.controller.queries().reports().getFirst().status().healthy());
 
         controller.controller.configure(List.of(TWO));
         settles("2", 1);
@@ -80,7 +80,7 @@ class WorkloadControllerTest {
 
         controller.controller.configure(List.of());
         await().until(() -> cluster.keys("pods").isEmpty());
-        assertThat(controller.controller.reports()).isEmpty();
+        assertThat(controller.controller.queries().reports()).isEmpty();
         assertThat(cluster.violations()).isEmpty();
     }
 
@@ -94,8 +94,8 @@ class WorkloadControllerTest {
         assertThat(annotation(Marks.CONTROLLED_SHUTDOWN)).isEqualTo("true");
         controller.stop();
         Running next = lead(2, List.of(TWO));
-        await().until(() -> next.controller.synced()
-                && next.controller.reports().getFirst().status().phase() == Phase.Replacing);
+        await().until(() -> next.controller.queries().synced()
+                && next.controller.queries().reports().getFirst().status().phase() == Phase.Replacing);
         assertThat(pod().at("/spec/containers/0/command/1").asText()).isEqualTo("1");
         cluster.holdEnds(false);
         settles("2", 2);
@@ -108,7 +108,7 @@ class WorkloadControllerTest {
         settles("1", 1);
         cluster.holdEnds(true);
         controller.controller.configure(List.of(Workloads.process("{name: p, namespace: other, image: busybox}")));
-        await().until(() -> controller.controller.reports().getFirst().status().phase() == Phase.Replacing
+        await().until(() -> controller.controller.queries().reports().getFirst().status().phase() == Phase.Replacing
                 && pod().at("/metadata/deletionTimestamp").isTextual());
         cluster.holdEnds(false);
         await().until(() -> cluster.keys("pods").equals(List.of("pods/other/p-pod")));
@@ -123,7 +123,7 @@ class WorkloadControllerTest {
         cluster.holdEnds(true);
 
         Running next = lead(2, List.of(Workloads.process("{name: q, image: busybox, command: [sleep, '1']}")));
-        await().until(() -> next.controller.reports().getFirst().status().phase() == Phase.Replacing
+        await().until(() -> next.controller.queries().reports().getFirst().status().phase() == Phase.Replacing
                 && pod().at("/metadata/deletionTimestamp").isTextual());
         assertThat(cluster.keys("pods")).containsExactly("pods/default/p-pod");
 
@@ -138,10 +138,9 @@ class WorkloadControllerTest {
         KubernetesClient client = cluster.client("standby");
         WorkloadController standby = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-2", "test", "default"), "default", true), List.of(ONE),
-                InstantSource.system(),
-                time, new WorkloadListener() {});
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
         running.add(new Running(standby, client, 0));
-        await().until(() -> standby.synced() && standby.reports().getFirst().status().healthy());
+        await().until(() -> standby.queries().synced() && standby.queries().reports().getFirst().status().healthy());
         assertThat(pod().at("/metadata/labels/controller-id").asText()).as("and touches nothing").isEqualTo("c-1");
     }
 
@@ -346,8 +345,8 @@ class WorkloadControllerTest {
                         .endContainer().endSpec().build())
                 .create();
         Running controller = lead(1, List.of(ONE));
-        await().until(() -> controller.controller.reports().getFirst().status().phase() == Phase.Refused);
-        assertThat(controller.controller.reports().getFirst().status().lastError())
+        await().until(() -> controller.controller.queries().reports().getFirst().status().phase() == Phase.Refused);
+        assertThat(controller.controller.queries().reports().getFirst().status().lastError())
                 .contains("was not made by Highlander");
         assertThat(pod().at("/metadata/annotations").isMissingNode()).isTrue();
     }
@@ -409,8 +408,7 @@ class WorkloadControllerTest {
         KubernetesClient client = cluster.client("c-1");
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-1", "test", "default"), "default", true), List.of(ONE),
-                InstantSource.system(),
-                time, new WorkloadListener() {
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {
                     @Override
                     public void broke(WorkloadKey key, String type) {
                         heard.add(type + " " + key);
@@ -449,7 +447,7 @@ class WorkloadControllerTest {
                 .mapToObj(i -> Workloads.process("{name: p" + i + ", image: busybox}")).toList();
         Running old = lead(1, wish);
         await().until(() -> cluster.keys("pods").size() == 40
-                && old.controller.reports().stream().allMatch(report -> report.status().healthy()));
+                && old.controller.queries().reports().stream().allMatch(report -> report.status().healthy()));
         old.stop();
         person.pods().inNamespace("default").withName("p17-pod").delete();
         await().until(() -> cluster.keys("pods").size() == 39);
@@ -457,7 +455,7 @@ class WorkloadControllerTest {
         CompletableFuture<String> heard = new CompletableFuture<>();
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-2", "test", "default"), "default", true), wish,
-                InstantSource.system(), time, new WorkloadListener() {
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {
                     @Override
                     public void verified(int workloads, int troubled, Duration time) {
                         heard.complete(troubled + " of " + workloads);
@@ -466,7 +464,7 @@ class WorkloadControllerTest {
         running.add(new Running(controller, client, 2));
         controller.lead(new Believer(2));
         assertThat(heard.orTimeout(20, TimeUnit.SECONDS).join()).isEqualTo("1 of 40");
-        await().until(() -> controller.reports().stream().allMatch(report -> report.status().healthy()));
+        await().until(() -> controller.queries().reports().stream().allMatch(report -> report.status().healthy()));
         assertThat(cluster.violations()).isEmpty();
     }
 
@@ -574,7 +572,8 @@ class WorkloadControllerTest {
         KubernetesClient client = from.client("c-" + epoch);
         WorkloadSettings settings = WorkloadSettings.of(new RenderIdentity("c-" + epoch, "test", "default"), "default",
                 true);
-        WorkloadController controller = WorkloadController.start(client, settings, wish, InstantSource.system(), time,
+        WorkloadController controller = WorkloadController.start(client, settings, wish,
+                ControllerEnvironment.of(InstantSource.system(), time),
                 new WorkloadListener() {});
         controller.lead(new Believer(epoch));
         return new Running(controller, client, epoch);

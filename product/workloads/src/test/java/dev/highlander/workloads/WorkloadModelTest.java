@@ -254,7 +254,7 @@ class WorkloadModelTest {
 
         /** These programs never end by themselves. */
         private void stopRunsOfRemovedJobs() {
-            for (WorkloadReport removed : cluster.leader().stoppingReports()) {
+            for (WorkloadReport removed : cluster.leader().queries().stoppingReports()) {
                 try {
                     cluster.leader().orders().stop(removed.key(), Optional.empty());
                 } catch (OrderRefusedException | KubernetesClientException _) {

@@ -111,7 +111,7 @@ class WorkloadObjectsTest {
 
         controller.configure(List.of());
         await().until(() -> nothing(Deployment.class) && nothing(Service.class));
-        assertThat(controller.reports()).isEmpty();
+        assertThat(controller.queries().reports()).isEmpty();
     }
 
     @Test
@@ -180,7 +180,7 @@ class WorkloadObjectsTest {
         CronJob first = get(CronJob.class, "report");
         assertThat(first.getSpec().getConcurrencyPolicy()).isEqualTo("Forbid");
         assertThat(first.getSpec().getJobTemplate().getSpec().getPodReplacementPolicy()).isEqualTo("Failed");
-        assertThat(controller.reports().getFirst().details()).containsEntry("schedule", "0 1 * * *")
+        assertThat(controller.queries().reports().getFirst().details()).containsEntry("schedule", "0 1 * * *")
                 .containsEntry("suspend", false).containsEntry("activeJobs", 0);
         controller.configure(List.of(report("0 1 * * *", true)));
         await().until(() -> status(controller).phase() == Phase.Suspended);
@@ -260,8 +260,8 @@ class WorkloadObjectsTest {
         await().until(() -> status(controller).healthy());
         controller.configure(List.of(service("1", 1), Workloads.of(WorkloadKind.PERSISTENT,
                 QUEUE.formatted("api", "1Gi"))));
-        await().until(() -> controller.reports().getLast().status().phase() == Phase.Refused);
-        assertThat(controller.reports().getLast().status().lastError())
+        await().until(() -> controller.queries().reports().getLast().status().phase() == Phase.Refused);
+        assertThat(controller.queries().reports().getLast().status().lastError())
                 .startsWith("Service api exists and belongs to service default/api");
         assertThat(status(controller).healthy()).isTrue();
     }
@@ -312,7 +312,7 @@ class WorkloadObjectsTest {
         closed.add(client);
         WorkloadController controller = WorkloadController.start(client, WorkloadSettings
                 .of(new RenderIdentity("c-" + epoch, "test", "default"), "default", true), List.of(wish),
-                InstantSource.system(), time, new WorkloadListener() {});
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
         closed.add(controller);
         controller.lead(new Believer(epoch));
         return controller;
@@ -326,7 +326,7 @@ class WorkloadObjectsTest {
     }
 
     private static WorkloadStatus status(WorkloadController controller) {
-        return controller.reports().getFirst().status();
+        return controller.queries().reports().getFirst().status();
     }
 
     private Deployment deployment() {

@@ -57,18 +57,18 @@ class WorkloadOrdersTest {
     void aSuspensionSurvivesALeaderChangeAndAnyControllerCanResumeIt() {
         WorkloadController first = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
-        assertThat(first.orders("ops").suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
+        assertThat(first.orders().by("ops").suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
         await().until(() -> cluster.keys("pods").isEmpty() && phase(first) == Phase.Suspended);
-        assertThat(first.orders("support").suspend(KEY)).isEqualTo("process default/p was suspended already");
+        assertThat(first.orders().by("support").suspend(KEY)).isEqualTo("process default/p was suspended already");
         first.close();
 
         WorkloadController next = lead(2, ENTRY);
-        await().until(() -> next.synced() && phase(next) == Phase.Suspended);
+        await().until(() -> next.queries().synced() && phase(next) == Phase.Suspended);
         IdleControllers.reconcileAll(person, next);
         assertThat(cluster.keys("pods")).isEmpty();
 
         WorkloadController standby = start(3, ENTRY);
-        await().until(standby::synced);
+        await().until(standby.queries()::synced);
         assertThat(List.of(next, standby)).map(WorkloadOrdersTest::suspendedBy).containsExactly("ops", "ops");
         assertThat(standby.orders().resume(KEY)).isEqualTo("process default/p is resumed");
         await().until(() -> cluster.processes().size() == 1);
@@ -92,7 +92,8 @@ class WorkloadOrdersTest {
         controller.close();
 
         WorkloadController next = lead(2, ENTRY);
-        await().until(() -> next.synced() && pod().at("/metadata/labels/controller-id").asText().equals("c-2"));
+        await().until(
+                () -> next.queries().synced() && pod().at("/metadata/labels/controller-id").asText().equals("c-2"));
         assertThat(uid()).as("the next owner does not do it again").isEqualTo(anew);
         assertThat(cluster.violations()).isEmpty();
     }
@@ -177,14 +178,14 @@ class WorkloadOrdersTest {
                  "spec": {"image": "busybox"}}
                 """);
         WorkloadController standby = start(1);
-        await().until(() -> standby.synced() && !standby.reports().isEmpty());
-        standby.orders("ops").suspend(KEY);
+        await().until(() -> standby.queries().synced() && !standby.queries().reports().isEmpty());
+        standby.orders().by("ops").suspend(KEY);
         await().until(() -> suspendedBy(standby).equals("ops"));
 
         for (boolean suspend : List.of(false, true)) {
             person.resources(WorkloadProcess.class).inNamespace("default").withName("p")
                     .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"suspend\":" + suspend + "}}");
-            await().until(() -> standby.inspect(KEY).spec().orElseThrow().template().suspend() == suspend);
+            await().until(() -> standby.queries().inspect(KEY).spec().orElseThrow().template().suspend() == suspend);
             assertThat(suspendedBy(standby)).isEmpty();
         }
     }
@@ -194,7 +195,7 @@ class WorkloadOrdersTest {
         Workload stopped = Workloads.process("{name: p, image: busybox, suspend: true}");
         Workload cron = Workloads.of(WorkloadKind.CRON_JOB, "{name: c, image: busybox, schedule: '@daily'}");
         WorkloadController controller = start(1, stopped, cron);
-        await().until(controller::synced);
+        await().until(controller.queries()::synced);
         assertThatThrownBy(() -> controller.orders().resume(KEY)).isInstanceOf(OrderRefusedException.class)
                 .hasMessageContaining("suspended by test.yaml:1:1 itself").hasMessageContaining("remove that setting");
         assertThatThrownBy(() -> controller.orders().restart(cron.key())).isInstanceOf(OrderRefusedException.class)
@@ -214,7 +215,7 @@ class WorkloadOrdersTest {
         await().until(() -> cluster.keys("pods").isEmpty());
         cluster.edit(MAP, map -> map.withObject("/data").put("process.default.p", "{suspended: perhaps"));
         await().until(() -> phase(controller) == Phase.Refused);
-        assertThat(controller.reports().getFirst().status().lastError())
+        assertThat(controller.queries().reports().getFirst().status().lastError())
                 .contains("ConfigMap default/highlander-interventions-default has `{suspended: perhaps`");
         assertThat(cluster.keys("pods")).isEmpty();
         controller.orders().resume(KEY);
@@ -231,18 +232,18 @@ class WorkloadOrdersTest {
         KubernetesClient client = cluster.client("c-" + number);
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-" + number, "test", "default"), "default", true),
-                List.of(entries), InstantSource.system(), time, new WorkloadListener() {});
+                List.of(entries), ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
         closed.add(client);
         closed.add(controller);
         return controller;
     }
 
     private static String suspendedBy(WorkloadController controller) {
-        return String.valueOf(controller.reports().getFirst().details().getOrDefault("suspendedBy", ""));
+        return String.valueOf(controller.queries().reports().getFirst().details().getOrDefault("suspendedBy", ""));
     }
 
     private static Phase phase(WorkloadController controller) {
-        return controller.reports().getFirst().status().phase();
+        return controller.queries().reports().getFirst().status().phase();
     }
 
     private JsonNode pod() {

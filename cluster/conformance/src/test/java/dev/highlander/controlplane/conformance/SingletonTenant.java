@@ -20,6 +20,7 @@ import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
@@ -156,7 +157,8 @@ final class SingletonTenant {
         }
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity(id, "test", name), name + "-a", false),
-                source == Source.FILE ? configured(kind, wanted) : List.of(), InstantSource.system(), time,
+                source == Source.FILE ? configured(kind, wanted) : List.of(),
+                ControllerEnvironment.of(InstantSource.system(), time),
                 new WorkloadListener() {});
         controller.lead(new UnconditionalAuthority(epoch));
         return new Leader(this, kind, source, controller, client, wire, epoch);

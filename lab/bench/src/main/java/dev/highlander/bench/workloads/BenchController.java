@@ -5,6 +5,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.connection.Kubeconfigs;
 import dev.highlander.resources.Workload;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -34,12 +35,13 @@ final class BenchController implements AutoCloseable {
                 .build();
         client = new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(count.factory()).build();
         controller = WorkloadController.start(client,
-                WorkloadSettings.of(new RenderIdentity(id, "bench", "bench"), "default", false), workloads, clock, time,
+                WorkloadSettings.of(new RenderIdentity(id, "bench", "bench"), "default", false), workloads,
+                ControllerEnvironment.of(clock, time),
                 milestones);
     }
 
     void awaitSync() throws InterruptedException {
-        while (!controller.synced()) {
+        while (!controller.queries().synced()) {
             Meters.pause(time, Duration.ofMillis(50));
         }
     }

@@ -171,7 +171,7 @@ public final class WorkloadsRun {
                     seconds(second.milestones.awaitVerified()), "s").atMost(5));
             rows.add(Row.of("taken-over", "until the new epoch is written on all of them", all, "s"));
             long looked = time.nanos();
-            second.controller.reports();
+            second.controller.queries().reports();
             rows.add(Row.of("reports", "all workloads looked at once, as for the console", seconds(time.since(looked)),
                     "s"));
         }

@@ -40,61 +40,61 @@ public final class ControllerOrders implements WorkloadControl {
     public String carryOut(Order order, Name workload) {
         WorkloadKey key = key(workload);
         return refusing(() -> switch (order) {
-            case SUSPEND -> workloads.orders(author).suspend(key);
-            case RESUME -> workloads.orders(author).resume(key);
-            case RESTART -> workloads.orders(author).restart(key);
-            case RUN -> workloads.orders(author).run(key);
+            case SUSPEND -> workloads.orders().by(author).suspend(key);
+            case RESUME -> workloads.orders().by(author).resume(key);
+            case RESTART -> workloads.orders().by(author).restart(key);
+            case RUN -> workloads.orders().by(author).run(key);
         });
     }
 
     @Override
     public String signal(Name workload, String signal) {
-        return refusing(() -> workloads.orders(author).signal(key(workload), signal));
+        return refusing(() -> workloads.orders().by(author).signal(key(workload), signal));
     }
 
     @Override
     public String backfill(Name workload, Instant from, Instant to, boolean force) {
-        return refusing(() -> workloads.orders(author).backfill(key(workload), from, to, force));
+        return refusing(() -> workloads.orders().by(author).backfill(key(workload), from, to, force));
     }
 
     @Override
     public String cancelBackfill(Name workload) {
-        return refusing(() -> workloads.orders(author).cancelBackfill(key(workload)));
+        return refusing(() -> workloads.orders().by(author).cancelBackfill(key(workload)));
     }
 
     @Override
     public String switchover(Name workload, Optional<String> successor) {
-        return refusing(() -> workloads.orders(author).switchover(key(workload), successor));
+        return refusing(() -> workloads.orders().by(author).switchover(key(workload), successor));
     }
 
     @Override
     public String pause(Optional<Name> workload, String reason) {
         return refusing(() -> workload.isPresent()
-                ? workloads.orders(author).pause(key(workload.get()), reason)
-                : workloads.orders(author).pauseTenant(reason));
+                ? workloads.orders().by(author).pause(key(workload.get()), reason)
+                : workloads.orders().by(author).pauseTenant(reason));
     }
 
     @Override
     public String unpause(Optional<Name> workload) {
         return refusing(() -> workload.isPresent()
-                ? workloads.orders(author).unpause(key(workload.get()))
-                : workloads.orders(author).unpauseTenant());
+                ? workloads.orders().by(author).unpause(key(workload.get()))
+                : workloads.orders().by(author).unpauseTenant());
     }
 
     @Override
     public Object rollout(Name workload) {
-        return workloads.progress(key(workload)).rollout();
+        return workloads.queries().progress(key(workload)).rollout();
     }
 
     @Override
     public Map<String, Object> expectedOutage(Name workload) {
-        return workloads.expectedOutage(key(workload));
+        return workloads.queries().expectedOutage(key(workload));
     }
 
     @Override
     public Map<String, Object> nodeLoss(String node) {
         try {
-            return workloads.nodeLoss(node);
+            return workloads.queries().nodeLoss(node);
         } catch (KubernetesClientException e) {
             return Map.of("nodes", List.of(), "problem", "The cluster cannot be read: " + ApiErrors.message(e));
         }
@@ -137,18 +137,18 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public StartedRun startRun(Name workload, Map<String, String> parameters) {
-        String run = refusing(() -> workloads.orders(author).startRun(key(workload), parameters));
+        String run = refusing(() -> workloads.orders().by(author).startRun(key(workload), parameters));
         return new StartedRun(run, key(workload) + " runs now, as job " + run);
     }
 
     @Override
     public String stop(Name workload, Optional<String> run) {
-        return refusing(() -> workloads.orders(author).stop(key(workload), run));
+        return refusing(() -> workloads.orders().by(author).stop(key(workload), run));
     }
 
     @Override
     public List<Object> runs(Name workload, Optional<String> name) {
-        return refusing(() -> workloads.runs(cronJob(workload))).stream()
+        return refusing(() -> workloads.queries().runs(cronJob(workload))).stream()
                 .filter(run -> name.map(run.name()::equals).orElse(true))
                 .<Object>map(run -> run
                         .withAttempts(run.attempts().stream().map(attempt -> attempt.withOutput("")).toList()))
@@ -157,8 +157,9 @@ public final class ControllerOrders implements WorkloadControl {
 
     private WorkloadKey cronJob(Name workload) {
         WorkloadKey key = key(workload);
-        boolean isKnown = workloads.reports(key.name()).stream().anyMatch(report -> report.key().equals(key))
-                || workloads.removedJobReports(key.name()).stream().anyMatch(report -> report.key().equals(key));
+        boolean isKnown = workloads.queries().reports(key.name()).stream().anyMatch(report -> report.key().equals(key))
+                || workloads.queries().removedJobReports(key.name()).stream()
+                        .anyMatch(report -> report.key().equals(key));
         if (key.kind() != WorkloadKind.CRON_JOB || !isKnown) {
             throw new RefusedException(
                     key + " has no history of runs, which only declared cron jobs have; `highlander describe "

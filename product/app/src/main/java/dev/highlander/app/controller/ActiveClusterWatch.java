@@ -227,21 +227,21 @@ final class ActiveClusterWatch implements AutoCloseable {
 
     /** Imports the run records of other clusters before it reconciles, and publishes its own. */
     private Duration lead(Ownership owned) {
-        if (!parts.workloads().synced()) {
+        if (!parts.workloads().queries().synced()) {
             return UNTIL_SYNCED;
         }
         if (mode == Mode.STANDBY) {
-            parts.workloads().importRunRecords(records.load(recordable()));
+            parts.workloads().clusterMoves().importRunRecords(records.load(recordable()));
             parts.workloads().lead(Authority.of(owned));
             mode = Mode.LEADING;
             invited = false;
         }
-        records.publish(recordable(), parts.workloads().runRecords());
+        records.publish(recordable(), parts.workloads().clusterMoves().runRecords());
         return interval;
     }
 
     private List<String> recordable() {
-        return parts.workloads().workloads().stream()
+        return parts.workloads().queries().workloads().stream()
                 .filter(key -> key.kind() == WorkloadKind.PROCESS || key.kind() == WorkloadKind.CRON_JOB)
                 .map(WorkloadKey::toString).toList();
     }
@@ -250,23 +250,24 @@ final class ActiveClusterWatch implements AutoCloseable {
         if (mode == Mode.LEADING) {
             standDown();
         }
-        if (parts.workloads().vacant()) {
+        if (parts.workloads().clusterMoves().vacant()) {
             standDown();
             if (cluster.activeHere() && why.epoch() != 0) {
-                parts.workloads().importRunRecords(records.load(recordable()));
-                records.publish(recordable(), parts.workloads().runRecords());
+                parts.workloads().clusterMoves().importRunRecords(records.load(recordable()));
+                records.publish(recordable(), parts.workloads().clusterMoves().runRecords());
             }
             cluster.evacuated();
             return interval;
         }
-        if (mode == Mode.STANDBY && parts.workloads().synced() && parts.workloads().occupied()) {
+        if (mode == Mode.STANDBY && parts.workloads().queries().synced()
+                && parts.workloads().clusterMoves().occupied()) {
             OptionalLong epoch = epoch(why);
             if (epoch.isPresent()) {
                 parts.announce().accept("stops the workloads in cluster " + config.cluster().name() + ": "
                         + (why.cluster().isEmpty()
                                 ? "the lease store has been unreachable for too long"
                                 : "they are to run in cluster " + why.cluster()));
-                parts.workloads().evacuate(new EvacuationAuthority(epoch.getAsLong()));
+                parts.workloads().clusterMoves().evacuate(new EvacuationAuthority(epoch.getAsLong()));
                 mode = Mode.EVACUATING;
             }
         }

@@ -82,8 +82,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
         this.clock = clock;
         this.startedAt = clock.instant();
         this.reports = new SharedListing<>(() -> Stream
-                .of(controller.workloads().reports(), controller.workloads().injectedReports(),
-                        controller.workloads().stoppingReports())
+                .of(controller.workloads().queries().reports(), controller.workloads().queries().injectedReports(),
+                        controller.workloads().queries().stoppingReports())
                 .flatMap(List::stream)
                 .toList(), clock);
     }
@@ -124,7 +124,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
         if (servers.isEmpty() || !shards().divisions().isEmpty()) {
             return Optional.empty();
         }
-        return controller.workloads().hostOnlyNamespaces();
+        return controller.workloads().queries().hostOnlyNamespaces();
     }
 
     void filesNotInForce(Supplier<Optional<String>> source) {
@@ -177,16 +177,17 @@ public final class ControllerView implements StatusSource, LeaderControl {
                                 .map(refused -> "the changed configuration was rejected: " + refused),
                         configMismatch(), peerProblem.get(), clockProblem.get(),
                         Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
-                                .filter(_ -> !controller.workloads().synced()
+                                .filter(_ -> !controller.workloads().queries().synced()
                                         && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))),
                         // Any other failure, such as a full quota, is the workload's own, and shows in its status.
-                        controller.workloads().failure().flatMap(MissingPermission::in)
+                        controller.workloads().queries().failure().flatMap(MissingPermission::in)
                                 .map(denial -> "cannot reconcile a workload: " + denial))
                 .flatMap(Optional::stream).findFirst().orElse("");
     }
 
     private boolean clusterHealthy() {
-        return controller.workloads().synced() && clusterTrouble.get().isEmpty() && controller.unreachable().isEmpty();
+        return controller.workloads().queries().synced() && clusterTrouble.get().isEmpty()
+                && controller.unreachable().isEmpty();
     }
 
     @Override
@@ -226,12 +227,14 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     @Override
     public List<WorkloadStatusView> workloads(String name) {
-        List<WorkloadReport> named = Stream.concat(controller.workloads().reports(name).stream(),
-                controller.workloads().injectedReports().stream().filter(report -> report.key().name().equals(name)))
+        List<WorkloadReport> named = Stream.concat(controller.workloads().queries().reports(name).stream(),
+                controller.workloads().queries().injectedReports().stream()
+                        .filter(report -> report.key().name().equals(name)))
                 .toList();
         // A workload that moves to another namespace does not make its name ambiguous.
         if (named.isEmpty()) {
-            named = controller.workloads().stoppingReports().stream().filter(report -> report.key().name().equals(name))
+            named = controller.workloads().queries().stoppingReports().stream()
+                    .filter(report -> report.key().name().equals(name))
                     .toList();
         }
         return views(named);
@@ -239,7 +242,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     @Override
     public List<WorkloadStatusView> removedJobs(String name) {
-        return views(controller.workloads().removedJobReports(name));
+        return views(controller.workloads().queries().removedJobReports(name));
     }
 
     @Override
@@ -248,7 +251,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                 .findFirst()
                 .orElseThrow();
         return WorkloadDetails.of(workload,
-                controller.workloads().inspect(new WorkloadKey(kind, workload.namespace(), workload.name())),
+                controller.workloads().queries().inspect(new WorkloadKey(kind, workload.namespace(), workload.name())),
                 config.cluster().name(), events::about,
                 clusterTrouble.get().or(controller::unreachable)
                         .or(() -> activeCluster().filter(active -> !active.equals(config.cluster().name()))
@@ -269,7 +272,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
         Optional<String> stale = clusterTrouble.get().or(controller::unreachable);
         return some.stream().map(report -> stale.isPresent()
                 ? unknown(WorkloadDetails.view(report), stale.get())
-                : WorkloadDetails.view(report).withVerdict(controller.workloads().verdict(report.key()))).toList();
+                : WorkloadDetails.view(report).withVerdict(controller.workloads().queries().verdict(report.key())))
+                .toList();
     }
 
     @Override
@@ -287,7 +291,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     @Override
     public List<PodView> pods() {
-        return controller.workloads().pods().stream().map(ControllerView::view).toList();
+        return controller.workloads().queries().pods().stream().map(ControllerView::view).toList();
     }
 
     @Override

@@ -68,7 +68,7 @@ final class LeaderlessWatch implements AutoCloseable {
     * @param alone whether there can be no successor
     */
     void markUnlessSucceeded(boolean alone) {
-        if (!workloads.hasResources()) {
+        if (!workloads.queries().hasResources()) {
             return;
         }
         long released = time.nanos();
@@ -94,7 +94,7 @@ final class LeaderlessWatch implements AutoCloseable {
      * even read who does.
      */
     void markIfUninstalled(Fence fence) {
-        if (!workloads.hasResources()) {
+        if (!workloads.queries().hasResources()) {
             return;
         }
         try {
@@ -115,8 +115,8 @@ final class LeaderlessWatch implements AutoCloseable {
     /** Marks the custom resources. Returns whether that worked. */
     private boolean mark(BooleanSupplier stillLeaderless) {
         try {
-            workloads.markStatusUnknown(stillLeaderless);
-            return workloads.synced();
+            workloads.tasks().markStatusUnknown(stillLeaderless);
+            return workloads.queries().synced();
         } catch (KubernetesClientException e) {
             LOG.info("cannot mark the status of custom resources as unknown error=\"{}\"", e.getMessage());
             return false;
@@ -139,7 +139,7 @@ final class LeaderlessWatch implements AutoCloseable {
                 boolean now = time.since(ledAt).compareTo(grace) > 0;
                 if (now != leaderless) {
                     report(now);
-                    workloads.leaderless(now);
+                    workloads.tasks().leaderless(now);
                     leaderless = now;
                 }
                 marked = now && (marked || mark(() -> !somebodyLeads()));

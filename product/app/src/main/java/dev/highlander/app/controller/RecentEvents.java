@@ -72,12 +72,12 @@ public final class RecentEvents implements AutoCloseable {
             return new Scope() {
                 @Override
                 public CompletionStage<Void> known() {
-                    return controller.whenObjectsKnown();
+                    return controller.queries().whenObjectsKnown();
                 }
 
                 @Override
                 public boolean concerns(ObjectReference about) {
-                    return controller.concerns(about);
+                    return controller.queries().concerns(about);
                 }
             };
         }

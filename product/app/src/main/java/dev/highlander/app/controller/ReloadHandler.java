@@ -107,7 +107,7 @@ final class ReloadHandler implements ReloadSocket.Handler {
         }
         return watch.followed().files().all().stream().filter(file -> names.isEmpty() || names.contains(file.name()))
                 .flatMap(file -> file.workloads().stream()).map(Workload::key)
-                .filter(key -> controller.progress(key).awaitsCronJob())
+                .filter(key -> controller.queries().progress(key).awaitsCronJob())
                 .findFirst()
                 .map(key -> "no leader has applied " + key + " yet; see `highlander describe " + key.name() + "`");
     }
@@ -149,7 +149,7 @@ final class ReloadHandler implements ReloadSocket.Handler {
         changes.changed().forEach(workload -> out.add("changed " + workload.key()));
         changes.removed().forEach(
                 workload -> out.add((current.prune() ? "removed " : "unlisted, but not pruned: ") + workload.key()));
-        out.addAll(controller.describeEdit(changes.added().stream().map(Workload::key).toList(),
+        out.addAll(controller.queries().describeEdit(changes.added().stream().map(Workload::key).toList(),
                 changes.changed().stream().map(Workload::key).toList()));
         out.add((request.files().isEmpty() ? "all files" : String.join(", ", request.files()))
                 + " in force; since the last reload: " + changes);

@@ -172,17 +172,19 @@ public final class RunningController implements AutoCloseable {
         closing.add("unserved-resources", Periodic.start("unserved-resources", UnservedResources.PERIOD, time,
                 new UnservedResources(place.client(), config.tenant(), config.namespace(),
                         () -> controller.ownership().isPresent()
-                                ? controller.workloads().foreignResources()
+                                ? controller.workloads().queries().foreignResources()
                                 : List.of(),
                         time, clock)));
         String consoleUrl = ConsoleEntrance.url(config.console(), console.port());
         ServerProblems problems = new ServerProblems(config.id(), view::configuration);
         Notifications notifications = closing.add("notifications", new Notifications(config, consoleUrl,
-                sender -> controller.workloads().sendNotifications(sender, problems.current()), metrics.registry(),
+                sender -> controller.workloads().tasks().sendNotifications(sender, problems.current()),
+                metrics.registry(),
                 time, clock));
         notifications.configure(config.notifications());
         closing.add("verdicts",
-                Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
+                Periodic.start("verdicts", Duration.ofSeconds(5), time,
+                        controller.workloads().tasks()::refreshVerdicts));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
         return new RunningController(config.id(), closing, afterHandOver, place.client(), controller, view, console,
@@ -265,10 +267,11 @@ public final class RunningController implements AutoCloseable {
             PeerControllers standbys = afterHandOver.add("standbys",
                     new PeerControllers(client, config.tenant(), config.id(), peers::registered));
             view.standbys(standbys::list);
-            controller.workloads().trackControllers(standbys::pods);
+            controller.trackControllers(standbys::pods);
             closing.add("controller-spread", Periodic.start("controller-spread", ControllerSpread.PERIOD, time,
                     new ControllerSpread(client, config.id(), standbys::pods,
-                            () -> controller.ownership().isPresent() && !controller.workloads().hasSilentHolder(),
+                            () -> controller.ownership().isPresent()
+                                    && !controller.workloads().queries().hasSilentHolder(),
                             time, clock)));
         }
     }
@@ -389,7 +392,7 @@ public final class RunningController implements AutoCloseable {
 
     /** Sets how long the history of a job that has left the config file is kept. */
     public void keepRemovedJobs(Duration duration) {
-        controller.workloads().keepRemovedJobs(duration);
+        controller.workloads().options().keepRemovedJobs(duration);
     }
 
     /** Whether it runs on a server, and no workload is a container. */
@@ -419,7 +422,7 @@ public final class RunningController implements AutoCloseable {
 
     private void openWitnessPort(String id, WitnessPort.Locator locator, TimeSource time) {
         WitnessPort port = afterHandOver.add("witness",
-                new WitnessPort(id, locator, controller.workloads()::serveAsWitness, time));
+                new WitnessPort(id, locator, controller.workloads().tasks()::serveAsWitness, time));
         controller.afterHandOver(() -> port.retire().join());
         port.open();
     }

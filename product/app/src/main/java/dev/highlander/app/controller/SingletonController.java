@@ -17,6 +17,7 @@ import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
@@ -26,15 +27,18 @@ import dev.highlander.workloads.clusters.Neighbours;
 import dev.highlander.workloads.clusters.NotesInCluster;
 import dev.highlander.workloads.internal.label.LabelAdmission;
 import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +54,7 @@ public final class SingletonController implements AutoCloseable {
     private final LeaderlessWatch leaderless;
     private final ClusterReach reach;
     private volatile Runnable afterHandOver = () -> {};
+    private volatile Supplier<List<Pod>> controllerPods = List::of;
 
     private SingletonController(WorkloadController workloads, Elector elector, LeadershipHistory history,
             OwnershipStore store, Optional<ActiveClusterWatch> clusters, LeaderlessWatch leaderless,
@@ -93,24 +98,25 @@ public final class SingletonController implements AutoCloseable {
                 .withGuard(GuardImage.withArchitecture(config));
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
+        ControllerEnvironment environment = new ControllerEnvironment(clock, time, Clusters.podNamespace(client),
+                () -> started.get().map(self -> self.controllerPods.get()).orElse(List.of()),
+                GuardImage.registries(config.guard().registries()));
         WorkloadSet first = supply.current();
-        WorkloadController workloads = WorkloadController.start(client, settings, first.workloads(), clock, time,
+        WorkloadController workloads = WorkloadController.start(client, settings, first.workloads(), environment,
                 new WorkloadMetrics(metrics, warnings, changed,
                         () -> started.get().flatMap(self -> self.clusters).ifPresent(ActiveClusterWatch::wake),
                         (seen, why) -> {
                             announce.accept("was fenced by the API server: " + why);
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
-        workloads.configuredSince(first.savedAt());
-        first.zone().ifPresent(workloads::defaultTimeZone);
-        workloads.severalServers(first.severalServers());
-        workloads.pruneFileWorkloads(first.prune());
+        workloads.options().configuredSince(first.savedAt());
+        first.zone().ifPresent(workloads.options()::defaultTimeZone);
+        workloads.options().severalServers(first.severalServers());
+        workloads.options().pruneFileWorkloads(first.prune());
         Runnable stepDown = () -> {
             CompletableFuture<Void> _ = candidate.thenAccept(Elector::handOver);
         };
         supply.connect(next -> configure(workloads, next), stepDown);
-        Clusters.podNamespace(client).ifPresent(workloads::runsIn);
-        workloads.readImagesFrom(GuardImage.registries(config.guard().registries()));
         // Warms up the connection and the classes that a new leader needs to raise the fence.
         store.fence().highest(OwnershipStores.leaderLease(config.tenant())).whenComplete((_, failure) -> {
             if (failure != null) {
@@ -118,7 +124,8 @@ public final class SingletonController implements AutoCloseable {
             }
         });
         LeadershipHistory history = new LeadershipHistory(config.id(), clock, time, metrics);
-        ElectorConfig election = ElectorConfig.builder(OwnershipStores.leaderLease(config.tenant()).toString(), config.id())
+        ElectorConfig election = ElectorConfig
+                .builder(OwnershipStores.leaderLease(config.tenant()).toString(), config.id())
                 .ttl(config.leader().lockTtl())
                 .renewal(config.leader().renewInterval())
                 .build();
@@ -138,13 +145,14 @@ public final class SingletonController implements AutoCloseable {
                         config,
                         ClusterId.of(client, config.cluster().name()), neighbours(config, client)))
                 : Optional.empty();
-        ClusterReach reach = new ClusterReach(() -> store.fence().highest(OwnershipStores.leaderLease(config.tenant())), config.leader(),
+        ClusterReach reach = new ClusterReach(() -> store.fence().highest(OwnershipStores.leaderLease(config.tenant())),
+                config.leader(),
                 time,
                 () -> {
                     started.get().ifPresent(self -> self.yieldToStandby(announce));
                     changed.run();
                 });
-        workloads.trackConnection(reach::connectedSince);
+        workloads.tasks().trackConnection(reach::connectedSince);
         // Taking the lease without being able to act would only keep it from a controller that can.
         LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ActiveClusterWatch::affinity).orElse(leases),
                 config.leader().renewInterval(), () -> reach.trouble().isPresent() || supply.whyNotLead().isPresent());
@@ -228,20 +236,25 @@ public final class SingletonController implements AutoCloseable {
     /** Takes the workloads of a changed file. Pruning is never on while they are incomplete. */
     private static void configure(WorkloadController workloads, WorkloadSet next) {
         if (!next.prune()) {
-            workloads.pruneFileWorkloads(false);
+            workloads.options().pruneFileWorkloads(false);
         }
-        workloads.configuredSince(next.savedAt());
-        next.zone().ifPresent(workloads::defaultTimeZone);
-        workloads.severalServers(next.severalServers());
+        workloads.options().configuredSince(next.savedAt());
+        next.zone().ifPresent(workloads.options()::defaultTimeZone);
+        workloads.options().severalServers(next.severalServers());
         workloads.configure(next.workloads());
         if (next.prune()) {
-            workloads.pruneFileWorkloads(true);
+            workloads.options().pruneFileWorkloads(true);
         }
     }
 
     /** Sets what {@link #close} does once leadership is handed over, while the caches still follow the cluster. */
     void afterHandOver(Runnable step) {
         afterHandOver = step;
+    }
+
+    /** Says where the pods of the tenant's controllers are found. */
+    void trackControllers(Supplier<List<Pod>> pods) {
+        controllerPods = pods;
     }
 
     WorkloadController workloads() {

@@ -34,12 +34,12 @@ record NamespaceView(KubernetesClient client, NamespaceSurvey survey, WorkloadCo
 
     @Override
     public List<WorkloadStatusView> workloads() {
-        return views(observer.reports());
+        return views(observer.queries().reports());
     }
 
     @Override
     public List<WorkloadStatusView> workloads(String name) {
-        return views(observer.reports(name));
+        return views(observer.queries().reports(name));
     }
 
     /** They are stored in the tenant's namespace. Here only a workload's status shows its pause. */
@@ -50,7 +50,7 @@ record NamespaceView(KubernetesClient client, NamespaceSurvey survey, WorkloadCo
 
     @Override
     public WorkloadDetail detail(WorkloadStatusView workload) {
-        WorkloadInspection seen = observer.inspect(observer.workloads().stream()
+        WorkloadInspection seen = observer.queries().inspect(observer.queries().workloads().stream()
                 .filter(key -> WorkloadDetails.name(key).equals(workload.fullName()))
                 .findFirst().orElseThrow(() -> new RefusedException(workload.fullName() + " has just been deleted")));
         List<Event> events = client.v1().events().inNamespace(survey.namespace()).list().getItems();

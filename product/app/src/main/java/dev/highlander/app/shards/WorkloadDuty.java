@@ -13,6 +13,7 @@ import dev.highlander.sharding.worker.Identity;
 import dev.highlander.sharding.worker.LoadMeter;
 import dev.highlander.sharding.worker.Membership;
 import dev.highlander.sharding.worker.Tenure;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
@@ -56,12 +57,13 @@ final class WorkloadDuty implements Duty {
         this.readHealth = new ReadHealth(lease, time);
         this.capacity = settings.workers();
         this.load = new LoadMeter(capacity, time::nanos);
-        this.controller = WorkloadController.start(client, settings, List.of(), clock, time, new WorkloadListener() {
-            @Override
-            public void failed(WorkloadKey key, String type) {
-                failures.increment();
-            }
-        });
+        this.controller = WorkloadController.start(client, settings, List.of(), ControllerEnvironment.of(clock, time),
+                new WorkloadListener() {
+                    @Override
+                    public void failed(WorkloadKey key, String type) {
+                        failures.increment();
+                    }
+                });
         controller.lead(new ShardAuthority(tenure, WorkloadDuty::slotOf, this::measured));
     }
 
@@ -87,16 +89,17 @@ final class WorkloadDuty implements Duty {
         SlotSet gained = owned.minus(followed);
         followed = owned;
         if (!gained.isEmpty()) {
-            controller.recheck(workload -> gained.contains(slotOf(workload)));
+            controller.tasks().recheck(workload -> gained.contains(slotOf(workload)));
         }
     }
 
     @Override
     public Membership.Figures figures() {
-        readHealth.observe(controller.synced(), Optional.empty(), tenure.remaining());
+        readHealth.observe(controller.queries().synced(), Optional.empty(), tenure.remaining());
         SlotSet owned = tenure.owned();
-        List<WorkloadKey> mine = controller.workloads().stream().filter(key -> owned.contains(slotOf(key))).toList();
-        return new Membership.Figures(load.read(), capacity, controller.waiting(), mine.size(),
+        List<WorkloadKey> mine = controller.queries().workloads().stream().filter(key -> owned.contains(slotOf(key)))
+                .toList();
+        return new Membership.Figures(load.read(), capacity, controller.queries().waiting(), mine.size(),
                 mine.stream().limit(ShardInstanceStatus.SAMPLE)
                         .map(key -> key.kind().resourceKind() + "/" + key.namespace() + "/" + key.name()).toList(),
                 turns.sum(), failures.sum(), List.of(), 0, Optional.empty(), readHealth.error());

@@ -119,7 +119,7 @@ class TwoClustersTest {
         assertThat(west.controller().ownership()).isEmpty();
         assertThat(west.spoken)
                 .anyMatch(line -> line.contains("highlander epoch advance highlander-active-cluster:default --to "));
-        assertThat(west.controller().workloads().reports()).extracting(report -> report.status().phase())
+        assertThat(west.controller().workloads().queries().reports()).extracting(report -> report.status().phase())
                 .containsExactly(Phase.Unknown);
 
         east.start("wait");
@@ -149,7 +149,7 @@ class TwoClustersTest {
                 """
                         {"status": {"phase": "Succeeded", "containerStatuses": [{"name": "main", "image": "busybox", "imageID": "",
                          "ready": false, "restartCount": 0, "state": {"terminated": {"exitCode": 0}}}]}}""");
-        await().atMost(TIMEOUT).until(() -> !east.controller().workloads().runRecords().isEmpty());
+        await().atMost(TIMEOUT).until(() -> !east.controller().workloads().clusterMoves().runRecords().isEmpty());
         west.start("wait");
 
         for (Side next : List.of(west, east)) {
@@ -161,7 +161,8 @@ class TwoClustersTest {
                         next.cluster.client().resources(WorkloadRecord.class).inNamespace("default").list().getItems())
                         .anyMatch(record -> record.getSpec() != null
                                 && !record.getSpec().completion().fingerprint().isEmpty());
-                assertThat(next.controller().workloads().reports()).extracting(report -> report.status().phase())
+                assertThat(next.controller().workloads().queries().reports())
+                        .extracting(report -> report.status().phase())
                         .containsExactly(Phase.Completed);
             });
             assertThat(next.pods()).isEmpty();

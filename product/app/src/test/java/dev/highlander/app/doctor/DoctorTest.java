@@ -61,7 +61,8 @@ class DoctorTest {
     void aCorrectSetUpPassesAndIsNotModified() throws Exception {
         Definitions.install(cluster.client(), CustomResources.GROUP);
         new KubernetesFence(cluster.client(), "default", "default")
-                .raise(OwnershipStores.leaderLease("default"), HolderId.of("a", "1"), new Epoch(3)).toCompletableFuture()
+                .raise(OwnershipStores.leaderLease("default"), HolderId.of("a", "1"), new Epoch(3))
+                .toCompletableFuture()
                 .join();
         List<ConfigMap> before = cluster.client().configMaps().inNamespace("default").list().getItems();
 

@@ -1,16 +1,17 @@
 package dev.highlander.workloads.internal;
 
-import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.LeaseWatch;
-import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.guard.discovery.InjectedReports;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
@@ -25,6 +26,7 @@ import dev.highlander.workloads.internal.guard.outage.OutageFacts;
 import dev.highlander.workloads.internal.guard.outage.OutageReader;
 import dev.highlander.workloads.internal.guard.outage.Verdicts;
 import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
+import dev.highlander.workloads.internal.kinds.cron.RemovedJobs;
 import dev.highlander.workloads.internal.kinds.cron.runs.RunStore;
 import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
 import dev.highlander.workloads.internal.pipeline.apply.MetricsRecorder;
@@ -43,7 +45,6 @@ import dev.highlander.workloads.internal.pipeline.status.StatusCache;
 import dev.highlander.workloads.internal.pipeline.timeline.TimelineRecords;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Wires the components of one controller, which live as long as it does, whether it leads or not. No component knows this class. */
 public final class ControllerContext implements AutoCloseable {
@@ -68,6 +70,7 @@ public final class ControllerContext implements AutoCloseable {
     public final Access access;
     public final KubernetesClient client;
     public final WorkloadSettings settings;
+    public final ControllerEnvironment environment;
     public final InstantSource clock;
     public final TimeSource time;
     public final WorkloadListener listener;
@@ -100,27 +103,18 @@ public final class ControllerContext implements AutoCloseable {
     public final OutageEstimates outages;
     public final Verdicts verdicts;
     private final ReferencedResources references;
-    /** The namespace of this controller's pod; the tenant's if it runs outside the cluster. */
-    public volatile String controllerNamespace;
-    /** Empty if this controller runs outside the cluster. */
-    public volatile Supplier<List<Pod>> controllerPods = List::of;
-    /** Set before the controller leads, if it may ask any. */
-    public volatile ImageConfig.Source registries = (_, _) -> {
-        throw new IOException("this controller asks no registry");
-    };
 
     /** Starts the informers, which call {@code changed} with every workload that a change concerns, or {@code runsChanged} if it concerns no guard. */
-    public ControllerContext(KubernetesClient client, Access access, WorkloadSettings settings, InstantSource clock,
-            TimeSource time,
-            WorkloadListener listener,
+    public ControllerContext(KubernetesClient client, Access access, WorkloadSettings settings,
+            ControllerEnvironment environment, WorkloadListener listener,
             Consumer<WorkloadKey> changed, Consumer<WorkloadKey> runsChanged) {
         this.client = client;
         this.settings = settings;
-        this.clock = clock;
-        this.time = time;
+        this.environment = environment;
+        this.clock = environment.clock();
+        this.time = environment.time();
         this.listener = listener;
         this.access = access;
-        controllerNamespace = settings.namespace();
         informers = newInformers(access, settings);
         // The caches ask the desired states what to keep, and the desired states read the caches.
         CompletableFuture<DesiredStates> desiredLater = new CompletableFuture<>();
@@ -183,7 +177,8 @@ public final class ControllerContext implements AutoCloseable {
 
     /** This controller as an estimate sees it. */
     public OutageFacts.Controller asController() {
-        return new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get());
+        return new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()),
+                environment.controllerPods().get());
     }
 
     private static Informers newInformers(Access access, WorkloadSettings settings) {
@@ -197,6 +192,12 @@ public final class ControllerContext implements AutoCloseable {
     /** The pods of an injected workload, or else those of the controller's own with that key. */
     public List<Pod> podsOf(WorkloadKey key) {
         return injected.get(key).map(InjectedWorkload::pods).orElseGet(() -> cache.podsOf(key));
+    }
+
+    /** Null unless the workload is declared with a valid spec. */
+    public @Nullable WorkloadSpec findDeclaredSpec(WorkloadKey key) {
+        Optional<Workload> workload = desired.declared(key).valid();
+        return workload.flatMap(Workload::spec).orElse(null);
     }
 
     /** Whether a workload is declared, or has left an object, a pod, a record or a custom resource behind. */

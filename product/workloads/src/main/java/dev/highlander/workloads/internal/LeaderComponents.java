@@ -94,14 +94,15 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
                 new LabelReconciler(leader, authority, context.injected, context.guards, context.settings,
-                        context.registries, () -> context.controllerPods.get(), context.time),
+                        context.environment.registries(), context.environment.controllerPods(), context.time),
                 runs, attempts, notifier(context, leader, authority));
     }
 
     private static Notifier notifier(ControllerContext context, LeaderApi leader, Authority authority) {
         return new Notifier(new WorkloadObserver(context.desired, context.injected, context.removedJobs, context.runs,
                 key -> context.injectedReports.of(key).orElseGet(() -> context.report(key)).status()),
-                new StateStore(leader.reader(), context.controllerNamespace, context.settings.namespace(),
+                new StateStore(leader.reader(), context.environment.podNamespace().orElse(context.settings.namespace()),
+                        context.settings.namespace(),
                         context.settings.identity().tenant()),
                 authority, leader.api(), context.clock);
     }
@@ -131,7 +132,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         context.metrics,
                         forget),
                 new GuardProvisioner(leader, context.records,
-                        new ImageConfigs(leader, context.records, context.registries, architectures, context.time),
+                        new ImageConfigs(leader, context.records, context.environment.registries(), architectures,
+                                context.time),
                         context.guards, context.watchedLeases, context.time),
                 new PrePuller(leader, context.records, architectures, context.time),
                 failovers, servers, new BootStarts(leader, context.records),

@@ -5,6 +5,7 @@ import dev.highlander.app.internal.deploy.StartHold;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -23,8 +24,8 @@ public final class ChildControllersHold implements AutoCloseable {
             InstantSource clock) {
         WorkloadController observer = WorkloadController.start(client,
                 SingletonController.settings(config, true, client),
-                config.workloads(), clock, time, new WorkloadListener() {});
-        observer.pruneFileWorkloads(config.removesUnlisted());
+                config.workloads(), ControllerEnvironment.of(clock, time), new WorkloadListener() {});
+        observer.options().pruneFileWorkloads(config.removesUnlisted());
         standby = observer;
         updates = Periodic.until("start-hold", StartHold.PERIOD, time, () -> {
             hold.update(observer);

@@ -67,11 +67,12 @@ public final class StartHold {
 
     /** Looks at the pending workloads again. The controller must have those in force. May wait for the API server. */
     public void update(WorkloadController controller) {
-        if (!controller.synced() || (age().compareTo(WARN_AFTER) > 0 && time.since(updatedAt).toSeconds() < 1)) {
+        if (!controller.queries().synced()
+                || (age().compareTo(WARN_AFTER) > 0 && time.since(updatedAt).toSeconds() < 1)) {
             return; // an old run on another server may keep a workload pending for days
         }
         updatedAt = time.nanos();
-        AppliedWorkloads applied = controller.applied();
+        AppliedWorkloads applied = controller.queries().applied();
         if (!listed) {
             applied.present().forEach(key -> pending.put(key, Set.of()));
             listed = true;

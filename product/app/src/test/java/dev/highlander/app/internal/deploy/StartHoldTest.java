@@ -17,6 +17,7 @@ import dev.highlander.resources.document.YamlDocument;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
@@ -58,7 +59,7 @@ class StartHoldTest {
         assertThat(held()).containsExactly("edited-pod", "kept-pod");
 
         try (WorkloadController today = start(process("kept", "v1"), process("edited", "v2"))) {
-            await().until(today::synced);
+            await().until(today.queries()::synced);
             hold.update(today);
             assertThat(held()).containsExactly("edited-pod");
             assertThat(hold.isOver()).isFalse();
@@ -99,7 +100,7 @@ class StartHoldTest {
     private WorkloadController start(Workload... workloads) {
         return WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c", "default", "default"), "default", true), List.of(workloads),
-                InstantSource.system(), time, new WorkloadListener() {});
+                ControllerEnvironment.of(InstantSource.system(), time), new WorkloadListener() {});
     }
 
     private void lead(WorkloadController controller, long epoch) {

@@ -22,7 +22,8 @@ public record InjectedReports(InjectedWorkloads workloads, GuardCache guards, Wa
     }
 
     public Optional<WorkloadInspection> inspect(WorkloadKey key) {
-        return workloads.get(key).map(workload -> WorkloadInspection.ofInjected(report(workload), workload.pods(), holders.of(key)));
+        return workloads.get(key)
+                .map(workload -> WorkloadInspection.ofInjected(report(workload), workload.pods(), holders.of(key)));
     }
 
     private WorkloadReport report(InjectedWorkload workload) {

@@ -97,7 +97,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 .withWarning(sharedLeaseWarning());
         GuardedStatus guarded = new GuardedStatus(key.kind(), pods, guard, previous, seen.now());
         WorkloadStatus status = guarded.addTo(withoutGuard, coverage);
-        String origin = (isLabelled() ? "labelled " : "injected ") + InjectedMarks.kindOf(key) + " " + key.namespace() + "/"
+        String origin = (isLabelled() ? "labelled " : "injected ") + InjectedMarks.kindOf(key) + " " + key.namespace()
+                + "/"
                 + key.name();
         return new WorkloadReport(key, origin, status, collectDetails(status));
     }

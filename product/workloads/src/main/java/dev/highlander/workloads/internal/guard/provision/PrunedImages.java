@@ -71,8 +71,9 @@ final class PrunedImages {
             for (Pod pod : pulls.pods()) {
                 if (new FailedPulls(List.of(pod)).areEndedBy(rendering.objects().getFirst().object())) {
                     leader.api().delete(pod);
-                    leader.events().warning(snapshot.subject(), Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
-                            + ": it cannot pull an image, and its replacement gets a newer one");
+                    leader.events().warning(snapshot.subject(), Reason.PodReplaced,
+                            "deleted pod " + pod.getMetadata().getName()
+                                    + ": it cannot pull an image, and its replacement gets a newer one");
                 }
             }
         }

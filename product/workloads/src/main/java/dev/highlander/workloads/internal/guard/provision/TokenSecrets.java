@@ -70,9 +70,10 @@ final class TokenSecrets {
                             + ApiErrors.message(e));
             return false;
         }
-        snapshot.main().ifPresent(main -> leader.events().normal(snapshot.subject(main), snapshot.epoch(), Reason.TokenReissued,
-                "recreated the Secret " + secret.getMetadata().getName()
-                        + ", as the cluster's signing key has changed"));
+        snapshot.main().ifPresent(
+                main -> leader.events().normal(snapshot.subject(main), snapshot.epoch(), Reason.TokenReissued,
+                        "recreated the Secret " + secret.getMetadata().getName()
+                                + ", as the cluster's signing key has changed"));
         return true;
     }
 }

@@ -333,7 +333,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private HasMetadata recordEvent(CronState state, HasMetadata object, Reason reason, String cause) {
-        leader.events().normal(snapshot.subject(state.cron()), snapshot.epoch(), reason, DisplayNames.of(object) + ": " + cause);
+        leader.events().normal(snapshot.subject(state.cron()), snapshot.epoch(), reason,
+                DisplayNames.of(object) + ": " + cause);
         return object;
     }
 

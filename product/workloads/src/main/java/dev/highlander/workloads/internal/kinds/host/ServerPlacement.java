@@ -147,8 +147,9 @@ public final class ServerPlacement {
     /** This conflicts if the node has written the pod's status meanwhile, as for a claim. */
     private void withdraw(Snapshot snapshot, Pod pod, String problem) {
         leader.api().forceDelete(pod);
-        leader.events().normal(snapshot.subject(pod), snapshot.epoch(), Reason.Withdrawn, "server " + pod.getSpec().getNodeName() + " " + problem
-                + ", and has not started " + DisplayNames.of(pod) + "; another takes it");
+        leader.events().normal(snapshot.subject(pod), snapshot.epoch(), Reason.Withdrawn,
+                "server " + pod.getSpec().getNodeName() + " " + problem
+                        + ", and has not started " + DisplayNames.of(pod) + "; another takes it");
     }
 
     /** Deleting a claimed pod would cost its run a retry. While no other server is able, the node keeps trying. */

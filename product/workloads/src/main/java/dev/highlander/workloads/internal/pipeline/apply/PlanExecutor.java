@@ -81,7 +81,8 @@ public final class PlanExecutor {
             case Action.Create(Rendered desired) -> create(snapshot, desired);
             case Action.Update update -> {
                 confirmOwner(snapshot, update.object());
-                written(key, api.apply(update.object(), update.configuration(), update.fingerprint(), snapshot.owner()));
+                written(key,
+                        api.apply(update.object(), update.configuration(), update.fingerprint(), snapshot.owner()));
                 listener.wrote(key, "update");
                 boolean edited = update.drifted() && !FailedPulls.of(snapshot).areEndedBy(update.configuration());
                 event(snapshot, update.object(), edited ? Reason.Restored : Reason.Updated, "updated",
@@ -210,6 +211,7 @@ public final class PlanExecutor {
     }
 
     private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
-        leader.events().normal(snapshot.subject(object), snapshot.epoch(), reason, verb + " " + ObjectName.of(object) + cause);
+        leader.events().normal(snapshot.subject(object), snapshot.epoch(), reason,
+                verb + " " + ObjectName.of(object) + cause);
     }
 }

@@ -12,6 +12,7 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.ControllerEnvironment;
 import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadListener;
@@ -62,8 +63,8 @@ class LeaseCollectorTest {
         write(WEB_MARKER, MARKER);
         write("guard.persistent.db.2", FREE);
 
-        try (WorkloadController controller = WorkloadController.start(client, settings(false), List.of(), time.clock(),
-                time, new WorkloadListener() {})) {
+        try (WorkloadController controller = WorkloadController.start(client, settings(false), List.of(),
+                ControllerEnvironment.of(time.clock(), time), new WorkloadListener() {})) {
             controller.lead(leader);
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 time.advance(Duration.ofHours(1));
