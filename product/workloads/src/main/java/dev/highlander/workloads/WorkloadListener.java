@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Notified of a {@link WorkloadController}'s actions, for the console and metrics. It runs on the controller's threads, and must
+ * Notified of a {@code WorkloadController}'s actions, for the console and metrics. It runs on the controller's threads, and must
  * neither block nor throw.
  */
 public interface WorkloadListener {
-    /** What {@link WorkloadQueries#reports} says may have changed. Called often. */
+    /** What {@code WorkloadQueries.reports} says may have changed. Called often. */
     default void changed() {}
 
     /** A write for a workload has happened: {@code create}, {@code update}, {@code adopt} or {@code stop}. */
@@ -45,7 +45,7 @@ public interface WorkloadListener {
      */
     default void verified(int workloads, int troubled, Duration time) {}
 
-    /** What {@link ClusterMoves#runRecords} returns may have changed. */
+    /** What {@code ClusterMoves.runRecords} returns may have changed. */
     default void recorded() {}
 
     /**

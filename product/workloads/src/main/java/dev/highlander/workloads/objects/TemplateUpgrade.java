@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Keeps an upgrade of the controller from restarting pods. A Deployment or StatefulSet that an earlier version or the Go controller wrote gets the
- * {@link dev.highlander.workloads.render.Safeguards} only when its pods are replaced anyway.
+ * {@code Safeguards} only when its pods are replaced anyway.
  */
 public final class TemplateUpgrade {
     private static final String DEFERRED = "-plain";

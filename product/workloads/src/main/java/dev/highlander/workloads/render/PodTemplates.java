@@ -52,7 +52,7 @@ public final class PodTemplates {
         return of(object).map(Fingerprint::of).orElse("");
     }
 
-    /** Whether {@link Safeguards} were applied to an object's pods. */
+    /** Whether {@code Safeguards} were applied to an object's pods. */
     public static boolean hasSafeguards(HasMetadata object) {
         return of(object).flatMap(pod -> annotation(pod, Marks.PROGRAM)).isPresent();
     }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** Pauses that are written directly on a workload's Leases, which needs no controller. */
 public final class LeasePauses {
-    /** The values with which the leader mirrors {@link Overrides}. */
+    /** The values with which the leader mirrors {@code Overrides}. */
     private static final String TENANT = "tenant";
     private static final String WORKLOAD = "workload";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
