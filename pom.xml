@@ -87,7 +87,6 @@
     <japicmp.version>1.1.0</japicmp.version>
     <jetty.version>12.1.16</jetty.version>
     <jib.version>0.28.1</jib.version>
-    <jmh.version>1.37</jmh.version>
     <jqwik.version>1.10.1</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The starter is compiled against the oldest supported versions; an application's BOM replaces them. -->
@@ -545,11 +544,6 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>

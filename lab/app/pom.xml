@@ -37,6 +37,12 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For ArchitectureTest. -->
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-operator</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-test-support</artifactId>

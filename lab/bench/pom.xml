@@ -13,7 +13,7 @@
 
   <artifactId>highlander-bench</artifactId>
   <name>Highlander :: lab/bench</name>
-  <description>Benchmarks of scenarios and of single steps, behind "highlander bench".</description>
+  <description>Benchmarks and fault tests, behind "highlander bench".</description>
 
   <dependencies>
     <dependency>
@@ -77,10 +77,6 @@
       <artifactId>highlander-workloads</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.highlander</groupId>
-      <artifactId>highlander-operator</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
@@ -114,10 +110,6 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -131,23 +123,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <!-- JMH makes the loops around our methods, and the list of them in the jar, while it compiles. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -108,7 +108,7 @@ class ArchitectureTest {
                 .whereLayer("console").mayOnlyBeAccessedByLayers("app")
                 .whereLayer("workloads").mayOnlyBeAccessedByLayers("app", "bench")
                 .whereLayer("guard").mayOnlyBeAccessedByLayers("app", "bench", "workloads")
-                .whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
+                .whereLayer("operator").mayNotBeAccessedByAnyLayer()
                 .whereLayer("sharding").mayOnlyBeAccessedByLayers("app", "bench", "operator")
                 // The fault suite breaks networks with the same proxy as the tests.
                 .whereLayer("testkit").mayOnlyBeAccessedByLayers("bench")

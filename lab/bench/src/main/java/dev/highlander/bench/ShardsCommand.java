@@ -14,12 +14,11 @@ import picocli.CommandLine.Spec;
 /** {@code bench shards}: benchmarks key lookup, shard managers and workers. */
 @Command(name = "shards", mixinStandardHelpOptions = true, description = {
     "Benchmarks shards: key look-up, manager and worker throughput, a key's pause in a move or "
-            + "after a worker's loss, and balance, beside jump hash, Maglev, rendezvous hashing and AnchorHash."}, footer = {
+            + "after a worker's loss, and the balance of each strategy."}, footer = {
                 "", "Examples:",
                 "  highlander bench shards                             1,000 workers and 20,000 keys, in a minute or so",
                 "  highlander bench shards --quick                     a fifth of everything",
                 "  highlander bench shards --keys 100000 --out result.json",
-                "  highlander bench jmh Ring                           single look-ups, more exactly",
                 "",
                 "Exit code 0 if all was measured, whether or not the targets are met, 1 if something did not happen, 2 if",
                 "the command line is invalid."})

@@ -5,8 +5,6 @@ import dev.highlander.bench.ClusterCommand;
 import dev.highlander.bench.ElectionCommand;
 import dev.highlander.bench.FailoverCommand;
 import dev.highlander.bench.FaultsCommand;
-import dev.highlander.bench.JmhCommand;
-import dev.highlander.bench.OperatorsCommand;
 import dev.highlander.bench.RaftCommand;
 import dev.highlander.bench.RaftFaultsCommand;
 import dev.highlander.bench.ShardFaultsCommand;
@@ -32,13 +30,11 @@ import picocli.CommandLine.Spec;
     "  highlander bench cluster --quick           pods bound to many simulated nodes, a Deployment, memory",
     "  highlander bench workloads --quick         a thousand singletons: start, idle cost, takeover",
     "  highlander bench failover --quick          a node is lost under a guarded workload: overlap and gap",
-    "  highlander bench shards --quick            key look-up, managers and workers, other hashes",
-    "  highlander bench operators                 leader election, static and dynamic shards under faults",
-    "  highlander bench jmh --quick               microbenchmarks", "",
+    "  highlander bench shards --quick            key look-up, managers and workers, balance", "",
     "\"highlander bench COMMAND --help\" shows the details."}, subcommands = {
         SimulateCommand.class, FaultsCommand.class, ElectionCommand.class, RaftCommand.class, RaftFaultsCommand.class,
-        ShardsCommand.class, ShardFaultsCommand.class, OperatorsCommand.class, ApiCommand.class, ClusterCommand.class,
-        WorkloadsCommand.class, FailoverCommand.class, SoakCommand.class, StoreCommand.class, JmhCommand.class})
+        ShardsCommand.class, ShardFaultsCommand.class, ApiCommand.class, ClusterCommand.class,
+        WorkloadsCommand.class, FailoverCommand.class, SoakCommand.class, StoreCommand.class})
 public final class BenchCommand implements Runnable {
     @Spec
     CommandSpec spec;

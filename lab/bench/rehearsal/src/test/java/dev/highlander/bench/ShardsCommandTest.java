@@ -33,7 +33,7 @@ class ShardsCommandTest {
                 "health", "decision", "balance", "operations", "operation-cpu", "manager-heap", "resources",
                 "resource-cpu", "migration", "pause", "longest-pause", "crash", "slow-task-pause", "scaling");
         assertThat(result.path("placements")).hasSize(8);
-        assertThat(out.toString()).contains("shard operations", "consistent-hash", "anchor");
+        assertThat(out.toString()).contains("shard operations", "consistent-hash", "round-robin");
     }
 
     @Test

@@ -1,40 +1,58 @@
 package dev.highlander.bench.shards;
 
-import java.util.Optional;
+import dev.highlander.sharding.ring.Member;
+import dev.highlander.sharding.ring.Ring;
+import dev.highlander.sharding.ring.Strategy;
+import java.util.ArrayList;
+import java.util.List;
 
-/** An immutable mapping from keys to workers. Workers are numbered, so that different algorithms can be compared. */
-public interface Placement {
-    /**
-     * The worker of a key.
-     *
-     * @param key a hash, evenly distributed over all 64 bits
-     */
-    int workerOf(long key);
+/** An immutable hash ring of numbered workers, as one strategy assigns it. */
+final class Placement {
+    private final Strategy strategy;
+    private final List<Member> members;
+    private final Ring ring;
 
-    /** Performs the algorithm's native lookup, for timing only. The result has no meaning. */
-    default int lookUp(long key) {
-        return workerOf(key);
+    private Placement(Strategy strategy, Ring present, List<Member> members) {
+        this.strategy = strategy;
+        this.members = List.copyOf(members);
+        this.ring = strategy.assign(present, members);
     }
 
-    /** Returns the placement after adding a worker with the next number. */
-    Placement grown();
-
-    /** Returns the placement after removing a worker; empty if the algorithm cannot remove that one. */
-    Optional<Placement> without(int worker);
-
-    /**
-     * Hashes a key with a salt using MurmurHash3's finalizer (Appleby), for algorithms that need a hash per worker or
-     * bucket.
-     */
-    static long mix(long key, long salt) {
-        long hash = key ^ (salt + 1) * 0x9E37_79B9_7F4A_7C15L;
-        hash = (hash ^ (hash >>> 33)) * 0xFF51_AFD7_ED55_8CCDL;
-        hash = (hash ^ (hash >>> 33)) * 0xC4CE_B9FE_1A85_EC53L;
-        return hash ^ (hash >>> 33);
+    static Placement of(Strategy strategy, int workers) {
+        return new Placement(strategy, Ring.EMPTY, members(workers));
     }
 
-    /** Maps a hash to the range from 0 to {@code bound - 1}, without a division. */
-    static int below(long hash, int bound) {
-        return (int) (((hash >>> 32) * bound) >>> 32);
+    /** Creates members named by their numbers. */
+    static List<Member> members(int workers) {
+        List<Member> members = new ArrayList<>();
+        for (int worker = 0; worker < workers; worker++) {
+            members.add(Member.of(Integer.toString(worker)));
+        }
+        return members;
+    }
+
+    /** The worker of a key, which is a hash of 64 bits. */
+    int workerOf(long key) {
+        return Integer.parseInt(ownerOf(key));
+    }
+
+    /** Looks up only the owner's name, as production code does. */
+    int lookUp(long key) {
+        return ownerOf(key).length();
+    }
+
+    private String ownerOf(long key) {
+        return ring.shardAt(key >>> 32).orElseThrow();
+    }
+
+    Placement grown() {
+        List<Member> more = new ArrayList<>(members);
+        more.add(Member.of(Integer.toString(members.size())));
+        return new Placement(strategy, ring, more);
+    }
+
+    Placement without(int worker) {
+        return new Placement(strategy, ring,
+                members.stream().filter(member -> !member.name().equals(Integer.toString(worker))).toList());
     }
 }

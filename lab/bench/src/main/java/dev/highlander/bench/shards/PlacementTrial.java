@@ -1,6 +1,5 @@
 package dev.highlander.bench.shards;
 
-import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** Measures each placement algorithm's balance, lookup time, and key movement when a worker joins or leaves. */
@@ -17,7 +16,7 @@ final class PlacementTrial {
      *
      * @param peakToMean the most loaded worker's keys, divided by the mean
      * @param joined the fraction of keys that moved when a worker joined
-     * @param gone the fraction that moved when the middle worker left, or the last one for jump hash
+     * @param gone the fraction that moved when the middle worker left
      * @param lookUpNanos the CPU time of a lookup
      * @param buildMicros the CPU time to build the placement
      */
@@ -44,10 +43,10 @@ final class PlacementTrial {
             counts[worker]++;
         }
         int peak = java.util.Arrays.stream(counts).max().orElseThrow();
-        Optional<Placement> less = now.without(workers / 2).or(() -> now.without(workers - 1));
+        Placement less = now.without(workers / 2);
         CpuTimer time = new CpuTimer();
         return new Row(algorithm, peak * (double) workers / keys.length, moved(before, now.grown()),
-                moved(before, less.orElseThrow()), lookUp(algorithm.place(many), time), time.of(count -> {
+                moved(before, less), lookUp(algorithm.place(many), time), time.of(count -> {
                     for (int i = 0; i < count; i++) {
                         blackHole = algorithm.place(many).lookUp(i);
                     }

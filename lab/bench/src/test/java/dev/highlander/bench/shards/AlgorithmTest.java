@@ -3,17 +3,16 @@ package dev.highlander.bench.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Verifies that each implementation has its algorithm's published properties, so that the comparison is fair. */
+/** Verifies that the benchmark's placements have the properties of their strategies. */
 class AlgorithmTest {
     private static final int WORKERS = 20;
     private static final long[] KEYS = new SplittableRandom(7).longs(100_000).toArray();
 
     @ParameterizedTest
-    @EnumSource(value = Algorithm.class, names = {"JUMP", "RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
+    @EnumSource(value = Algorithm.class, names = {"CONSISTENT_HASH", "ROUND_ROBIN"})
     void addingWorkerMovesKeysOnlyToIt(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
         Placement after = before.grown();
@@ -28,10 +27,10 @@ class AlgorithmTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = Algorithm.class, names = {"RENDEZVOUS", "ANCHOR", "CONSISTENT_HASH", "ROUND_ROBIN"})
+    @EnumSource(value = Algorithm.class, names = {"CONSISTENT_HASH", "ROUND_ROBIN"})
     void removingWorkerMovesOnlyItsKeys(Algorithm algorithm) {
         Placement before = algorithm.place(WORKERS);
-        Placement after = before.without(7).orElseThrow();
+        Placement after = before.without(7);
         for (long key : KEYS) {
             if (before.workerOf(key) == 7) {
                 assertThat(after.workerOf(key)).isNotEqualTo(7);
@@ -56,20 +55,5 @@ class AlgorithmTest {
         };
         assertThat(java.util.Arrays.stream(counts).max().orElseThrow() * (double) WORKERS / KEYS.length)
                 .isBetween(1.0, most);
-    }
-
-    @Test
-    void anchorRestoresPlacementWhenWorkersReturn() {
-        Placement all = Algorithm.ANCHOR.place(WORKERS);
-        Placement back = all.without(3).flatMap(less -> less.without(11)).orElseThrow().grown().grown();
-        for (long key : KEYS) {
-            assertThat(back.workerOf(key)).isEqualTo(all.workerOf(key));
-        }
-    }
-
-    @Test
-    void jumpHashCanRemoveOnlyTheLastWorker() {
-        assertThat(Algorithm.JUMP.place(WORKERS).without(3)).isEmpty();
-        assertThat(Algorithm.JUMP.place(WORKERS).without(WORKERS - 1)).contains(new JumpHash(WORKERS - 1));
     }
 }

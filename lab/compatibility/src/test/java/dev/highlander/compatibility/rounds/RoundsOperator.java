@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** The main class of one replica. Its arguments are the kubeconfig, the namespace and its name. */
-public final class RoundsOperator {
+final class RoundsOperator {
     private RoundsOperator() {}
 
     /** Runs until it is told to stop, or killed. */

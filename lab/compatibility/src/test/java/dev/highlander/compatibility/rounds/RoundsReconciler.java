@@ -1,6 +1,5 @@
 package dev.highlander.compatibility.rounds;
 
-import dev.highlander.bench.operators.Rounds;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.javaoperatorsdk.operator.api.config.informer.Informer;
 import io.javaoperatorsdk.operator.api.reconciler.Context;

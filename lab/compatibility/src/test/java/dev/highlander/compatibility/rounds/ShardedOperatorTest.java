@@ -4,9 +4,6 @@ import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.bench.election.Child;
-import dev.highlander.bench.operators.Changes;
-import dev.highlander.bench.operators.Effect;
-import dev.highlander.bench.operators.Witness;
 import dev.highlander.compatibility.RunningCluster;
 import dev.highlander.compatibility.SharedCluster;
 import dev.highlander.resources.shard.ShardConfig;

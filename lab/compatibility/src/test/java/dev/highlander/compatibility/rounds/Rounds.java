@@ -1,4 +1,4 @@
-package dev.highlander.bench.operators;
+package dev.highlander.compatibility.rounds;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -11,16 +11,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The benchmark's reconciler. Each update sets a new round number in a ConfigMap, and the reconciler copies it to an
+ * The operator's work. Each update sets a new round number in a ConfigMap, and the reconciler copies it to an
  * annotation after a delay.
  */
-public final class Rounds {
-    /** The label key that selects the benchmark's objects. */
-    public static final String LABEL = "app";
+final class Rounds {
+    /** The label key that selects the operator's objects. */
+    static final String LABEL = "app";
     /** The value of {@link #LABEL}. */
-    public static final String VALUE = "rounds";
+    static final String VALUE = "rounds";
     /** The data key that holds the round number. */
-    public static final String ROUND = "round";
+    static final String ROUND = "round";
     private static final String ANSWER = "answer";
 
     private Rounds() {}
@@ -31,7 +31,7 @@ public final class Rounds {
      * @param lasting the simulated work time before the write
      * @return the write; empty if the object was up to date
      */
-    public static Optional<Effect> answer(KubernetesClient client, ConfigMap object, String replica, Duration lasting,
+    static Optional<Effect> answer(KubernetesClient client, ConfigMap object, String replica, Duration lasting,
             InstantSource clock) throws InterruptedException {
         String round = Objects.requireNonNullElse(object.getData(), Map.<String, String>of()).getOrDefault(ROUND, "0");
         Map<String, String> notes = Objects.requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());

@@ -1,4 +1,4 @@
-package dev.highlander.bench.operators;
+package dev.highlander.compatibility.rounds;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The load generator, which updates objects round-robin at a constant rate. */
-public final class Changes implements AutoCloseable {
+final class Changes implements AutoCloseable {
     private final KubernetesClient client;
     private final String namespace;
     private final int objects;
@@ -34,7 +34,7 @@ public final class Changes implements AutoCloseable {
      * @param rate updates per second, once {@linkplain #start started}
      * @param witness records each update
      */
-    public Changes(KubernetesClient client, String namespace, int objects, int rate, Witness witness,
+    Changes(KubernetesClient client, String namespace, int objects, int rate, Witness witness,
             InstantSource clock) {
         this.client = client;
         this.namespace = namespace;
@@ -57,12 +57,12 @@ public final class Changes implements AutoCloseable {
     }
 
     /** Starts the updates. */
-    public void start() {
+    void start() {
         thread.start();
     }
 
     /** Updates every object once, as fast as possible. */
-    public void all() {
+    void all() {
         List<Future<?>> changes = new ArrayList<>();
         for (int i = 0; i < objects; i++) {
             changes.add(one());

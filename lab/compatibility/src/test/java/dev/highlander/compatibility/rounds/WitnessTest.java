@@ -1,4 +1,4 @@
-package dev.highlander.bench.operators;
+package dev.highlander.compatibility.rounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.highlander.bench.operators;
+package dev.highlander.compatibility.rounds;
 
 import java.util.Optional;
 
@@ -13,18 +13,18 @@ import java.util.Optional;
  * @param end the time of the response
  * @param revision the write's resourceVersion, which orders writes independently of clocks
  */
-public record Effect(String replica, String key, long round, long begin, long sent, long end, long revision) {
+record Effect(String replica, String key, long round, long begin, long sent, long end, long revision) {
     private static final String FIRST = "did";
     private static final int WORDS = 8;
 
     /** The line that a replica prints to its standard output. */
-    public String line() {
+    String line() {
         return String.join(" ", FIRST, replica, key, Long.toString(round), Long.toString(begin),
                 Long.toString(sent), Long.toString(end), Long.toString(revision));
     }
 
     /** Parses the format of {@link #line()}; empty for any other line. */
-    public static Optional<Effect> parse(String line) {
+    static Optional<Effect> parse(String line) {
         String[] words = line.split(" ", -1);
         return words.length == WORDS && words[0].equals(FIRST)
                 ? Optional.of(new Effect(words[1], words[2], Long.parseLong(words[3]), Long.parseLong(words[4]),

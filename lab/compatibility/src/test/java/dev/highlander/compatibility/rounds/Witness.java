@@ -1,4 +1,4 @@
-package dev.highlander.bench.operators;
+package dev.highlander.compatibility.rounds;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Records updates and reconciliations, and computes wait times and concurrent reconciliations of the same object.
  * Thread-safe.
  */
-public final class Witness {
+final class Witness {
     /** All guarded by this. */
     private final Map<String, List<Effect>> effects = new TreeMap<>();
     private final List<Change> changes = new ArrayList<>();
@@ -21,7 +21,7 @@ public final class Witness {
      * @param round the object's increasing round number
      * @param at when the API server accepted it, in milliseconds
      */
-    public record Change(String key, long round, long at) {}
+    record Change(String key, long round, long at) {}
 
     /**
      * How long updates waited to be reconciled.
@@ -31,10 +31,10 @@ public final class Witness {
      * @param longest the maximum wait, counting pending updates until now
      * @param unanswered the number of updates not yet reconciled
      */
-    public record Waits(int changes, long median, long longest, int unanswered) {}
+    record Waits(int changes, long median, long longest, int unanswered) {}
 
     /** Records a line of a replica's output. */
-    public void hear(String line) {
+    void hear(String line) {
         Effect.parse(line).ifPresent(effect -> {
             synchronized (this) {
                 effects.computeIfAbsent(effect.key(), _ -> new ArrayList<>()).add(effect);
@@ -43,12 +43,12 @@ public final class Witness {
     }
 
     /** Records an update. */
-    public synchronized void changed(Change change) {
+    synchronized void changed(Change change) {
         changes.add(change);
     }
 
     /** The reconciliations that ended in a period and overlapped another replica's write to the same object. */
-    public synchronized List<String> doubles(long from, long to) {
+    synchronized List<String> doubles(long from, long to) {
         List<String> found = new ArrayList<>();
         for (List<Effect> some : effects.values()) {
             some.stream().filter(one -> one.end() >= from && one.end() < to)
@@ -59,13 +59,13 @@ public final class Witness {
     }
 
     /** The number of reconciliations that ended in a period. */
-    public synchronized long done(long from, long to) {
+    synchronized long done(long from, long to) {
         return effects.values().stream().flatMap(List::stream).filter(one -> one.end() >= from && one.end() < to)
                 .count();
     }
 
     /** The waits of the updates in a period. A wait ends with the first reconciliation of that round or a later one. */
-    public synchronized Waits waits(long from, long to, long now) {
+    synchronized Waits waits(long from, long to, long now) {
         List<Long> waits = new ArrayList<>();
         int unanswered = 0;
         for (Change change : changes) {
