@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -27,12 +28,13 @@ import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.AnnotationDefaultAttribute;
 
-/** Runs japicmp over the public and protected API of two sets of classes, apart from packages named {@code internal}. */
+/** Runs japicmp over the public and protected members of two sets of classes. */
 final class ApiComparison {
     private ApiComparison() {}
 
-    /** Returns one line for each change that breaks binary or source compatibility. */
-    static SortedSet<String> breaks(List<Path> before, List<Path> after) throws IOException, NotFoundException {
+    /** Returns one line for each change to the given top-level types that breaks binary or source compatibility. */
+    static SortedSet<String> breaks(Set<String> api, List<Path> before, List<Path> after)
+            throws IOException, NotFoundException {
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
@@ -41,8 +43,8 @@ final class ApiComparison {
         SortedSet<String> breaks = new TreeSet<>();
         for (JApiClass type : new JarArchiveComparator(options).compare(archives(before), archives(after))) {
             String name = type.getFullyQualifiedName();
-            if (type.getOldClass().isEmpty() || !isAccessible(type.getOldClass().get())
-                    || name.contains(".internal.")) {
+            String topLevel = name.replaceFirst("\\$.*", "");
+            if (!api.contains(topLevel) || type.getOldClass().isEmpty() || !isAccessible(type.getOldClass().get())) {
                 continue;
             }
             add(breaks, name, type);
