@@ -84,31 +84,9 @@ public final class ManualTime implements TimeSource {
         }
     }
 
-    /**
-     * The former name.
-     *
-     * @deprecated use {@link #advance}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void pass(Duration duration) {
-        advance(duration);
-    }
-
     /** Advances the time as for a paused process: the timers that fell due run late, with the next {@link #advance}. */
     public synchronized void pause(Duration duration) {
         elapsed += duration.toNanos();
-    }
-
-    /**
-     * The former name.
-     *
-     * @deprecated use {@link #pause}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void standStill(Duration duration) {
-        pause(duration);
     }
 
     /** Returns the number of pending timers. */

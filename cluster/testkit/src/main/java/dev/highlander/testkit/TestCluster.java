@@ -112,31 +112,9 @@ public final class TestCluster implements AutoCloseable {
             return new Options(clock, time, other, namespaces, nodes, services);
         }
 
-        /**
-         * The former name.
-         *
-         * @deprecated use {@link #withStore}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Options remembering(StoreOptions other) {
-            return withStore(other);
-        }
-
         /** A copy that serves logs and exec through the given node streams. */
         public Options withNodeStreams(NodeStreams others) {
             return new Options(clock, time, store, namespaces, others, services);
-        }
-
-        /**
-         * The former name.
-         *
-         * @deprecated use {@link #withNodeStreams}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Options reaching(NodeStreams others) {
-            return withNodeStreams(others);
         }
 
         /**
@@ -145,17 +123,6 @@ public final class TestCluster implements AutoCloseable {
          */
         public Options withServiceAddresses(ServiceAddresses others) {
             return new Options(clock, time, store, namespaces, nodes, others);
-        }
-
-        /**
-         * The former name.
-         *
-         * @deprecated use {@link #withServiceAddresses}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Options serving(ServiceAddresses others) {
-            return withServiceAddresses(others);
         }
     }
 
@@ -234,17 +201,6 @@ public final class TestCluster implements AutoCloseable {
     /** Compacts the store's whole history, so that clients with an old resourceVersion must relist. */
     public void compact() {
         store.compact(store.view().revision());
-    }
-
-    /**
-     * The former name.
-     *
-     * @deprecated use {@link #compact}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void forgetHistory() {
-        compact();
     }
 
     /**

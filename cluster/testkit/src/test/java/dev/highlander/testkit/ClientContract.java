@@ -189,7 +189,7 @@ abstract class ClientContract {
     void aWatchFromAForgottenVersionIsGone() throws Exception {
         String version = maps().resource(map("g", "1")).create().getMetadata().getResourceVersion();
         maps().withName("g").edit(map -> new ConfigMapBuilder(map).addToData("value", "2").build());
-        cluster().forgetHistory();
+        cluster().compact();
         assertThat(endOfWatch(version)).isEqualTo(410);
     }
 
@@ -237,7 +237,7 @@ abstract class ClientContract {
             // A write that the informer does not see, so that its version falls out of the retained history.
             String newest = direct().resource(new ConfigMapBuilder().withNewMetadata().withName("other").endMetadata()
                     .build()).create().getMetadata().getResourceVersion();
-            cluster().forgetHistory();
+            cluster().compact();
             transport.heal();
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsOnly(Map.entry("i1", "2"), Map.entry("i2", "1"));

@@ -191,7 +191,7 @@ abstract class CustomResourceContract {
             direct().withName("i0").delete();
             direct().resource(Toy.of("i1", 2)).update();
             direct().resource(Toy.of("i2", 1)).create();
-            transport.cluster().forgetHistory();
+            transport.cluster().compact();
             transport.heal();
             await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(mirror.seen).containsOnly(Map.entry("i1", "2"), Map.entry("i2", "1"));

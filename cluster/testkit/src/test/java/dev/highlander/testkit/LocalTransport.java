@@ -20,7 +20,7 @@ final class LocalTransport implements Transport {
 
     @Override
     public void cut() {
-        time.pass(Duration.ofHours(1));
+        time.advance(Duration.ofHours(1));
     }
 
     @Override

@@ -66,7 +66,7 @@ class TestClusterTest {
     @Test
     void objectsCarryTheTimeOfTheTest() {
         ManualTime time = new ManualTime();
-        time.pass(Duration.ofDays(31));
+        time.advance(Duration.ofDays(31));
         try (TestCluster cluster = TestCluster.start(TestCluster.Options.defaults().in(time))) {
             assertThat(cluster.client().resource(ClientContract.map("timed", "1")).create().getMetadata()
                     .getCreationTimestamp()).isEqualTo("2026-02-01T12:00:00Z");

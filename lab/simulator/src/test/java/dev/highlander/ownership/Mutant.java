@@ -212,7 +212,7 @@ public enum Mutant implements Candidates {
     }
 
     @Override
-    public Elector start(ElectorConfig config, Surroundings around, OwnershipListener listener) {
+    public Elector start(ElectorConfig config, ElectorContext around, OwnershipListener listener) {
         return electors.start(config, around, listener);
     }
 
@@ -225,7 +225,7 @@ public enum Mutant implements Candidates {
     private interface Rules {
         static Candidates of(BiFunction<ElectorConfig, RandomGenerator, ElectorRules> rules) {
             return (config, around, listener) -> Elector.start(
-                    rules.apply(config, new SplittableRandom(around.random().nextLong())), around.toContext(),
+                    rules.apply(config, new SplittableRandom(around.random().nextLong())), around,
                     listener);
         }
     }

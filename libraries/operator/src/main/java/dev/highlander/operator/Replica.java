@@ -13,9 +13,11 @@ import java.util.UUID;
  *
  * @param connection the client configuration for the API server
  * @param identity its ShardConfig and its own name
- * @param patience see {@link #shutdownTimeout}
+ * @param shutdownTimeout how long a replica that is shutting down waits for others to take its objects over. A
+ *            {@link ShardedReconciler} then waits up to {@code processor.timeout} for reconciliations in flight. Keep
+ *            the sum below the pod's grace period.
  */
-public record Replica(Config connection, Identity identity, Duration patience) {
+public record Replica(Config connection, Identity identity, Duration shutdownTimeout) {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final int RANDOM_LETTERS = 8;
 
@@ -46,26 +48,6 @@ public record Replica(Config connection, Identity identity, Duration patience) {
                 new Identity(namespace, config, name, variables.getOrDefault("POD_UID", ""), ""), PATIENCE);
     }
 
-    /**
-     * Returns how long a replica that is shutting down waits for others to take its objects over. A
-     * {@link ShardedReconciler} then waits up to {@code processor.timeout} for reconciliations in flight. Keep the sum
-     * below the pod's grace period.
-     */
-    public Duration shutdownTimeout() {
-        return patience;
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #shutdownTimeout}
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Duration patience() {
-        return patience;
-    }
-
     /** Returns a copy with another {@link #shutdownTimeout}. */
     public Replica withShutdownTimeout(Duration timeout) {
         return new Replica(connection, identity, timeout);
@@ -75,6 +57,6 @@ public record Replica(Config connection, Identity identity, Duration patience) {
     public Replica named(String name) {
         return new Replica(connection,
                 new Identity(identity.namespace(), identity.config(), name, identity.podUid(), identity.zone()),
-                patience);
+                shutdownTimeout);
     }
 }

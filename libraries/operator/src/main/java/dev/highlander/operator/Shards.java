@@ -74,16 +74,6 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * The former name of {@link #assignment}.
-     *
-     * @deprecated use {@link #assignment}
-     */
-    @Deprecated(since = "0.3.0")
-    public Share share() {
-        return share;
-    }
-
-    /**
      * Returns the client to reconcile with. It sends no write after the replica's lease has ended. It is closed with
      * this.
      */

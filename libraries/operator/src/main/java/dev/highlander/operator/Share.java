@@ -123,28 +123,6 @@ public final class Share implements Duty, ShardAssignment {
         (success ? processed : failed).increment();
     }
 
-    /**
-     * The former name of {@link #tryAcquire}.
-     *
-     * @deprecated use {@link #tryAcquire}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public Optional<Permit> enter(HasMetadata object) {
-        return tryAcquire(object);
-    }
-
-    /**
-     * The former name of {@link #release}.
-     *
-     * @deprecated use {@link #release}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void leave(Permit permit, boolean success) {
-        release(permit, success);
-    }
-
     @Override
     public void owns(SlotSet owned, SlotSet arriving) {
         SlotSet gained = owned.minus(told);

@@ -44,7 +44,7 @@ class FencedWritesTest {
     @Test
     void blocksWritesAfterLeaseExpires() {
         holding.renew().owns(List.of("a"));
-        holding.time.standStill(Holding.LEASE);
+        holding.time.pause(Holding.LEASE);
         assertThatThrownBy(() -> sent("DELETE")).hasMessageContaining("not sent: DELETE /api/v1/pods")
                 .hasMessageContaining("default/mine ended 200 ms ago");
         assertThatCode(() -> sent("GET")).doesNotThrowAnyException();

@@ -72,7 +72,7 @@ class ShareTest {
     @Test
     void pausedReplicaStartsNoWorkUntilRenewed() {
         holding.renew().owns(List.of("a"));
-        holding.time.standStill(Holding.LEASE);
+        holding.time.pause(Holding.LEASE);
         assertThat(holding.share.tryAcquire(object("a"))).isEmpty();
         assertThat(holding.share.isMine(object("a"))).as("it may get its lease renewed yet").isTrue();
         holding.renew();

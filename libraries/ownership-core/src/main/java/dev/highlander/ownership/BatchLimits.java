@@ -12,10 +12,10 @@ import java.time.Duration;
  *     occupy all of them, so that a hand-over need not wait
  * @param waiting the maximum number of queued requests: at least 1, 100,000 by default. Further ones are rejected at
  *     once
- * @param answerTime see {@link #responseTimeout}: 10 ms to 10 min, 10 s by default. The store should have a shorter
- *     timeout of its own
+ * @param responseTimeout the timeout of a batch, after which its requests fail: 10 ms to 10 min, 10 s by default.
+ *            The store should have a shorter timeout of its own
  */
-public record BatchLimits(Duration window, int batch, int lanes, int waiting, Duration answerTime) {
+public record BatchLimits(Duration window, int batch, int lanes, int waiting, Duration responseTimeout) {
     private static final BatchLimits DEFAULTS = new BatchLimits(Duration.ofMillis(2), 512, 4, 100_000,
             Duration.ofSeconds(10));
 
@@ -27,25 +27,10 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
         within("batch", batch, 10_000);
         within("lanes", lanes, 64);
         within("waiting", waiting, Integer.MAX_VALUE);
-        if (answerTime.compareTo(Duration.ofMillis(10)) < 0 || answerTime.compareTo(Duration.ofMinutes(10)) > 0) {
-            throw new IllegalArgumentException("answerTime: " + answerTime + ", expected 10 ms to 10 min");
+        if (responseTimeout.compareTo(Duration.ofMillis(10)) < 0
+                || responseTimeout.compareTo(Duration.ofMinutes(10)) > 0) {
+            throw new IllegalArgumentException("responseTimeout: " + responseTimeout + ", expected 10 ms to 10 min");
         }
-    }
-
-    /** Returns the timeout of a batch, after which its requests fail. */
-    public Duration responseTimeout() {
-        return answerTime;
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #responseTimeout}
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Duration answerTime() {
-        return answerTime;
     }
 
     /** Returns the defaults, which suit a store on the network. */
@@ -55,38 +40,27 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
 
     /** Returns a copy with this window. */
     public BatchLimits withWindow(Duration other) {
-        return new BatchLimits(other, batch, lanes, waiting, answerTime);
+        return new BatchLimits(other, batch, lanes, waiting, responseTimeout);
     }
 
     /** Returns a copy with batches of this size at most. */
     public BatchLimits withBatch(int other) {
-        return new BatchLimits(window, other, lanes, waiting, answerTime);
+        return new BatchLimits(window, other, lanes, waiting, responseTimeout);
     }
 
     /** Returns a copy with this maximum number of batches in flight. */
     public BatchLimits withLanes(int other) {
-        return new BatchLimits(window, batch, other, waiting, answerTime);
+        return new BatchLimits(window, batch, other, waiting, responseTimeout);
     }
 
     /** Returns a copy with this queue limit. */
     public BatchLimits withWaiting(int other) {
-        return new BatchLimits(window, batch, lanes, other, answerTime);
+        return new BatchLimits(window, batch, lanes, other, responseTimeout);
     }
 
     /** Returns a copy with this response timeout. */
     public BatchLimits withResponseTimeout(Duration other) {
         return new BatchLimits(window, batch, lanes, waiting, other);
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #withResponseTimeout}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public BatchLimits withAnswerTime(Duration other) {
-        return withResponseTimeout(other);
     }
 
     private static void within(String field, int value, int most) {

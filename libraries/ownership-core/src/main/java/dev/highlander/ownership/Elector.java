@@ -104,26 +104,6 @@ public final class Elector implements AutoCloseable {
         return elector;
     }
 
-    /**
-     * Starts an elector.
-     *
-     * @deprecated use {@link #start(ElectorConfig, ElectorContext, OwnershipListener)}
-     */
-    @Deprecated(since = "0.3.0")
-    public static Elector start(ElectorConfig config, Surroundings around, OwnershipListener listener) {
-        return start(config, around.toContext(), listener);
-    }
-
-    /**
-     * Runs a task whenever this process is the owner.
-     *
-     * @deprecated use {@link #runWhileOwner(ElectorConfig, ElectorContext, OwnedTask)}
-     */
-    @Deprecated(since = "0.3.0")
-    public static Elector runWhileOwner(ElectorConfig config, Surroundings around, OwnedTask task) {
-        return runWhileOwner(config, around.toContext(), task);
-    }
-
     static Elector start(ElectorRules rules, ElectorContext context, OwnershipListener listener) {
         Elector elector = new Elector(rules, context, listener);
         if (!rules.triesOnce()) {

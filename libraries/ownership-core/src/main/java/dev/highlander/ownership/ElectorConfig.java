@@ -21,13 +21,13 @@ import java.time.Duration;
  *     {@code ttl}, and at most 100 ms
  * @param drain how long a planned hand-over waits for the listener, 10 s by default. It also waits for running actions
  *     for the time that each has declared, but never past the lease's deadline
- * @param courtesy see {@link #successorGracePeriod}; a tenth of {@code ttl} by default
+ * @param successorGracePeriod how long a released lease is reserved for the named successor; a tenth of {@code ttl} by default
  * @param priority 0 to 9. With 9, the default, a candidate tries as soon as the lease is free; each step lower waits
  *     another 20 ms
  */
 public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Duration renewal, double drift,
         Duration margin,
-        Duration drain, Duration courtesy, int priority) {
+        Duration drain, Duration successorGracePeriod, int priority) {
     /** The shortest TTL. */
     public static final Duration SHORTEST_TTL = Duration.ofMillis(500);
     /** The default TTL. */
@@ -48,7 +48,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         Duration usable = usable(ttl, drift, margin);
         within("renewal", renewal, Duration.ofMillis(10), usable.dividedBy(2));
         within("drain", drain, Duration.ZERO, LONGEST_TTL);
-        within("courtesy", courtesy, Duration.ZERO, ttl);
+        within("successorGracePeriod", successorGracePeriod, Duration.ZERO, ttl);
         if (priority < 0 || priority > HIGHEST_PRIORITY) {
             throw new IllegalArgumentException("priority: " + priority + ", expected 0 to " + HIGHEST_PRIORITY);
         }
@@ -64,25 +64,9 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return new Builder(LeaseName.of(lease), holder);
     }
 
-    /** Returns how long a released lease is reserved for the named successor. */
-    public Duration successorGracePeriod() {
-        return courtesy;
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #successorGracePeriod}
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Duration courtesy() {
-        return courtesy;
-    }
-
     /** Returns a copy of these settings for another lease. */
     ElectorConfig on(LeaseName other) {
-        return new ElectorConfig(other, holder, ttl, renewal, drift, margin, drain, courtesy, priority);
+        return new ElectorConfig(other, holder, ttl, renewal, drift, margin, drain, successorGracePeriod, priority);
     }
 
     /**
@@ -126,7 +110,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         private double drift = 0.01;
         private Duration margin = Duration.ofSeconds(-1);
         private Duration drain = Duration.ofSeconds(10);
-        private Duration courtesy = Duration.ofSeconds(-1);
+        private Duration successorGracePeriod = Duration.ofSeconds(-1);
         private int priority = HIGHEST_PRIORITY;
 
         private Builder(LeaseName lease, String holder) {
@@ -169,19 +153,8 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
 
         /** Sets how long a released lease is reserved for its named successor. */
         public Builder successorGracePeriod(Duration value) {
-            courtesy = value;
+            successorGracePeriod = value;
             return this;
-        }
-
-        /**
-         * This method has been renamed.
-         *
-         * @deprecated use {@link #successorGracePeriod}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder courtesy(Duration value) {
-            return successorGracePeriod(value);
         }
 
         /** Sets the order of candidates for a free lease: 9, the default, goes first, and 0 last. */
@@ -201,7 +174,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             Duration most = Duration.ofMillis(100);
             return new ElectorConfig(lease, holder, ttl, renewal.isZero() ? ttl.dividedBy(3) : renewal, drift,
                     !margin.isNegative() ? margin : fiftieth.compareTo(most) < 0 ? fiftieth : most, drain,
-                    courtesy.isNegative() ? ttl.dividedBy(10) : courtesy, priority);
+                    successorGracePeriod.isNegative() ? ttl.dividedBy(10) : successorGracePeriod, priority);
         }
     }
 }

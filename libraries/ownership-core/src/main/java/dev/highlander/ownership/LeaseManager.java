@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * are batched ({@link BatchingLeaseStore}), and a timer. {@link #close} releases all leases. Thread-safe. The blocking
  * methods suit virtual threads, and an interrupt only ends the wait.
  */
-public sealed class LeaseManager implements AutoCloseable permits Ownerships {
+public final class LeaseManager implements AutoCloseable {
     private static final Duration GRAIN = Duration.ofMillis(5);
     private static final int DEFAULT_MAX_CRASHES = 3;
 
@@ -47,7 +47,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     private final Electors electors;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    LeaseManager(Builder settings) {
+    private LeaseManager(Builder settings) {
         settings.config(LeaseName.of("check"));
         this.settings = settings;
         this.store = new BatchingLeaseStore(settings.store, settings.time, settings.limits);
@@ -358,7 +358,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     }
 
     /** The settings of a {@link LeaseManager}. */
-    public static sealed class Builder permits Ownerships.Builder {
+    public static final class Builder {
         private final LeaseStore store;
         private final TimeSource time;
         private String holder = "";

@@ -66,31 +66,17 @@ public sealed interface LeaseRequest {
      * @param holder the holder
      * @param epoch the holder's epoch
      * @param successor the name of the only holder that may acquire the lease during the grace period; null for any
-     * @param courtesy the successor's grace period; zero without a successor
+     * @param successorGracePeriod how long the lease is reserved for the successor; zero without a successor
      */
-    record Release(LeaseName lease, HolderId holder, Epoch epoch, @Nullable String successor, Duration courtesy)
+    record Release(LeaseName lease, HolderId holder, Epoch epoch, @Nullable String successor,
+            Duration successorGracePeriod)
             implements
                 LeaseRequest {
-        /** Returns how long the lease is reserved for the successor. */
-        public Duration successorGracePeriod() {
-            return courtesy;
-        }
-
-        /**
-         * This method has been renamed.
-         *
-         * @deprecated use {@link #successorGracePeriod}
-         */
-        @Deprecated(since = "0.3.0")
-        @Override
-        public Duration courtesy() {
-            return courtesy;
-        }
-
         /** Checks the successor's grace period. */
         public Release {
-            if (courtesy.isNegative()) {
-                throw new IllegalArgumentException("courtesy: " + courtesy + ", expected zero or more");
+            if (successorGracePeriod.isNegative()) {
+                throw new IllegalArgumentException(
+                        "successorGracePeriod: " + successorGracePeriod + ", expected zero or more");
             }
         }
     }

@@ -117,7 +117,7 @@ public class LeaseTable {
         }
         row.released = true;
         row.successor = request.successor();
-        row.until = now + request.courtesy().toNanos();
+        row.until = now + request.successorGracePeriod().toNanos();
         return new LeaseAnswer.Released(true);
     }
 

@@ -198,17 +198,6 @@ public final class Ownership {
     }
 
     /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #markFenced}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void refused(Epoch seen) {
-        markFenced(seen);
-    }
-
-    /**
      * Like {@link #markFenced(Epoch)}, with what a fence throws.
      *
      * @param refusal what was thrown; ignored if it is about another lease
@@ -217,17 +206,6 @@ public final class Ownership {
         if (refusal.lease().equals(lease)) {
             markFenced(refusal.highest());
         }
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #markFenced}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public void refused(StaleEpochException refusal) {
-        markFenced(refusal);
     }
 
     /**

@@ -176,7 +176,8 @@ class BatchingLeaseStoreTest {
 
     @Test
     void aBatchThatIsNeverAnsweredFailsInTimeAndFreesItsLane() {
-        store = new BatchingLeaseStore(slow, time, BatchLimits.defaults().withLanes(1).withAnswerTime(ofSeconds(1)));
+        store = new BatchingLeaseStore(slow, time,
+                BatchLimits.defaults().withLanes(1).withResponseTimeout(ofSeconds(1)));
         CompletionStage<Lease> first = store.read(lease(1));
         CompletionStage<Lease> second = store.read(lease(2));
         time.pass(ofSeconds(1));
@@ -342,8 +343,8 @@ class BatchingLeaseStoreTest {
         assertThatThrownBy(() -> limits.withBatch(0)).hasMessage("batch: 0, expected 1 to 10000");
         assertThatThrownBy(() -> limits.withLanes(65)).hasMessage("lanes: 65, expected 1 to 64");
         assertThatThrownBy(() -> limits.withWaiting(0)).hasMessageStartingWith("waiting: 0, expected 1 to");
-        assertThatThrownBy(() -> limits.withAnswerTime(Duration.ZERO))
-                .hasMessage("answerTime: PT0S, expected 10 ms to 10 min");
+        assertThatThrownBy(() -> limits.withResponseTimeout(Duration.ZERO))
+                .hasMessage("responseTimeout: PT0S, expected 10 ms to 10 min");
     }
 
     private CompletionStage<LeaseAnswer> renew(LeaseName lease) {

@@ -35,7 +35,8 @@ class ElectorConfigTest {
         refused("drift: NaN, expected 0 to 0.2", builder -> builder.drift(Double.NaN));
         refused("margin: 4s, expected 0s to 3750ms", builder -> builder.margin(Duration.ofSeconds(4)));
         refused("priority: 10, expected 0 to 9", builder -> builder.priority(10));
-        refused("courtesy: 16s, expected 0s to 15s", builder -> builder.courtesy(Duration.ofSeconds(16)));
+        refused("successorGracePeriod: 16s, expected 0s to 15s",
+                builder -> builder.successorGracePeriod(Duration.ofSeconds(16)));
         refused("drain: -1s, expected 0s to 86400s", builder -> builder.drain(Duration.ofSeconds(-1)));
         assertThatThrownBy(() -> ElectorConfig.of("", "node")).hasMessageStartingWith("lease: '', expected 1 to 253");
         assertThatThrownBy(() -> ElectorConfig.of("lease", "two words"))

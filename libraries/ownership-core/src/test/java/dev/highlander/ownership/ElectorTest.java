@@ -338,8 +338,8 @@ class ElectorTest {
         Ownership.Permit permit = ann.ownership().begin(ofSeconds(8));
         Ownership refused = ann.ownership();
 
-        refused.refused(new Epoch(7));
-        refused.refused(new Epoch(7));
+        refused.markFenced(new Epoch(7));
+        refused.markFenced(new Epoch(7));
 
         assertThat(refused.isHeld()).isFalse();
         assertThat(refused.remaining()).isZero();
@@ -373,8 +373,8 @@ class ElectorTest {
     @Test
     void ignoresRefusalThatIsNotAboveOwnEpoch() {
         Candidate ann = world.owner("ann");
-        ann.ownership().refused(new Epoch(1));
-        ann.ownership().refused(Epoch.NONE);
+        ann.ownership().markFenced(new Epoch(1));
+        ann.ownership().markFenced(Epoch.NONE);
         world.pass(ofMinutes(1));
 
         assertThat(ann.elector.isOwner()).isTrue();
@@ -389,7 +389,7 @@ class ElectorTest {
         world.pass(ofSeconds(2));
         assertThat(ann.ownership().epoch()).isEqualTo(new Epoch(2));
 
-        first.refused(new Epoch(2));
+        first.markFenced(new Epoch(2));
         world.pass(ofSeconds(20));
 
         assertThat(ann.elector.isOwner()).isTrue();
@@ -399,12 +399,12 @@ class ElectorTest {
     @Test
     void higherRefusedEpochRaisesRecoveryTarget() {
         Candidate ann = world.owner("ann");
-        ann.ownership().refused(new Epoch(7));
+        ann.ownership().markFenced(new Epoch(7));
         world.pass(ofSeconds(1));
         assertThat(ann.state()).isEqualTo(ElectorState.REGRESSED);
 
-        ann.ownership().refused(new Epoch(9));
-        ann.ownership().refused(new Epoch(8));
+        ann.ownership().markFenced(new Epoch(9));
+        ann.ownership().markFenced(new Epoch(8));
 
         assertThat(ann.elector.status().regression()).isEqualTo(
                 new EpochRegression(LeaseName.of("test"), new Epoch(2), new Epoch(9)));
@@ -420,7 +420,7 @@ class ElectorTest {
         Ownership.Permit permit = ann.ownership().begin(ofSeconds(8));
         ann.elector.handOver();
 
-        ann.ownership().refused(new Epoch(7));
+        ann.ownership().markFenced(new Epoch(7));
         assertThat(ann.state()).isEqualTo(ElectorState.RELEASING);
         permit.close();
         world.pass(ofSeconds(2));
@@ -432,7 +432,7 @@ class ElectorTest {
     void refusedOwnerStopsOnRequest() {
         Candidate ann = world.owner("ann");
         Ownership.Permit permit = ann.ownership().begin(ofSeconds(8));
-        ann.ownership().refused(new Epoch(7));
+        ann.ownership().markFenced(new Epoch(7));
         CompletionStage<Void> stopped = ann.elector.stop();
         permit.close();
         world.pass(ofSeconds(1));

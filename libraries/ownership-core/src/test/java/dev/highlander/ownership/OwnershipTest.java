@@ -81,10 +81,10 @@ class OwnershipTest {
 
     @Test
     void aRefusalOfAnotherLeaseOrWithoutAHigherEpochIsNone() {
-        ownership.refused(new StaleEpochException(LeaseName.of("other"), new Epoch(4), new Epoch(6)));
-        ownership.refused(new StaleEpochException(LeaseName.of("lease"), new Epoch(2), new Epoch(4)));
-        ownership.refused(new Epoch(4));
-        ownership.refused(Epoch.NONE);
+        ownership.markFenced(new StaleEpochException(LeaseName.of("other"), new Epoch(4), new Epoch(6)));
+        ownership.markFenced(new StaleEpochException(LeaseName.of("lease"), new Epoch(2), new Epoch(4)));
+        ownership.markFenced(new Epoch(4));
+        ownership.markFenced(Epoch.NONE);
 
         assertThat(seen).isEmpty();
         assertThat(ownership.isHeld()).isTrue();

@@ -83,7 +83,7 @@ class TryOrSkipTest {
     @Test
     void aLostLeaseInterruptsTheTaskAndNothingElse() throws Exception {
         boolean ran = ann.tryRun("job", ownership -> {
-            ownership.refused(new Epoch(9));
+            ownership.markFenced(new Epoch(9));
             while (!Thread.currentThread().isInterrupted()) {
                 LockSupport.park();
             }

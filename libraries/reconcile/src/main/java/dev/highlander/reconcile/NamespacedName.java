@@ -23,11 +23,6 @@ public record NamespacedName(String namespace, String name) implements Comparabl
         return new NamespacedName(namespace, name);
     }
 
-    /** Returns the name of a cluster-scoped object. */
-    public static NamespacedName of(String name) {
-        return new NamespacedName("", name);
-    }
-
     /** Returns the name of {@code object}, which must have one. */
     public static NamespacedName of(HasMetadata object) {
         return new NamespacedName(requireNonNullElse(object.getMetadata().getNamespace(), ""),

@@ -58,10 +58,10 @@ class ControllerTest {
             assertThat(turns).hasValue(1);
             for (int wait : List.of(1, 2, 4, 8, 8)) {
                 int before = turns.get();
-                time.pass(Duration.ofSeconds(wait).minusNanos(1));
+                time.advance(Duration.ofSeconds(wait).minusNanos(1));
                 run(controller);
                 assertThat(turns).as("before the wait of " + wait).hasValue(before);
-                time.pass(Duration.ofNanos(1));
+                time.advance(Duration.ofNanos(1));
                 run(controller);
                 assertThat(turns).as("after the wait of " + wait).hasValue(before + 1);
             }
@@ -73,7 +73,7 @@ class ControllerTest {
             run(controller);
             // The success has reset the backoff and cancelled the pending retry.
             int before = turns.get();
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             run(controller);
             assertThat(turns).hasValue(before + 1);
             assertThat(controller.metrics().retries()).isEqualTo(8);
@@ -89,10 +89,10 @@ class ControllerTest {
         })) {
             controller.enqueue("a");
             run(controller);
-            time.pass(Duration.ofSeconds(29));
+            time.advance(Duration.ofSeconds(29));
             run(controller);
             assertThat(turns).hasSize(1);
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             run(controller);
             assertThat(turns).hasSize(2);
         }
@@ -111,7 +111,7 @@ class ControllerTest {
             controller.enqueue("ns/a");
             for (int i = 0; i < 20; i++) {
                 run(controller);
-                time.pass(Duration.ofSeconds(8));
+                time.advance(Duration.ofSeconds(8));
             }
             assertThat(controller.failing()).isZero();
         }
@@ -132,7 +132,7 @@ class ControllerTest {
             controller.enqueue("a");
             for (int i = 0; i < 5; i++) {
                 run(controller);
-                time.pass(Duration.ofSeconds(2));
+                time.advance(Duration.ofSeconds(2));
             }
         }
         assertThat(turns).hasValue(3);

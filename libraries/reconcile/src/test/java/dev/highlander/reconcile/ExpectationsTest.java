@@ -91,9 +91,9 @@ class ExpectationsTest {
         revision = null;
         expectations.written("owner", map("a", "u1", "12"));
 
-        time.pass(Duration.ofSeconds(59));
+        time.advance(Duration.ofSeconds(59));
         assertThat(expectations.met("owner")).isFalse();
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(expectations.met("owner")).isTrue();
     }
 

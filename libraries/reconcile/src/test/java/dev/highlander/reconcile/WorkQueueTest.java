@@ -49,9 +49,9 @@ class WorkQueueTest {
     void aDelayedKeyComesWhenItsTimeHasComeAndNotBefore() {
         queue.addAfter("a", Duration.ofSeconds(10));
 
-        time.pass(Duration.ofMillis(9_999));
+        time.advance(Duration.ofMillis(9_999));
         assertThat(queue.poll()).isNull();
-        time.pass(Duration.ofMillis(1));
+        time.advance(Duration.ofMillis(1));
         assertThat(drain()).containsExactly("a");
         assertThat(queue.metrics().delayed()).isZero();
         assertThat(time.timers()).isZero();
@@ -63,9 +63,9 @@ class WorkQueueTest {
         queue.addAfter("a", Duration.ofSeconds(1));
         queue.addAfter("a", Duration.ofSeconds(30));
 
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(drain()).containsExactly("a");
-        time.pass(Duration.ofSeconds(60));
+        time.advance(Duration.ofSeconds(60));
         assertThat(drain()).isEmpty();
     }
 
@@ -83,16 +83,16 @@ class WorkQueueTest {
     void aDelayLongerThanTheClockCanCountIsNeverNotNow() {
         queue.addAfter("a", Duration.ofSeconds(Long.MAX_VALUE));
 
-        time.pass(Duration.ofDays(365));
+        time.advance(Duration.ofDays(365));
         assertThat(queue.poll()).isNull();
     }
 
     @Test
     void theMetricsTellHowLongKeysStoodReady() {
         queue.add("a");
-        time.pass(Duration.ofSeconds(2));
+        time.advance(Duration.ofSeconds(2));
         queue.add("b");
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         drain();
 
         WorkQueue.Metrics metrics = queue.metrics();

@@ -28,41 +28,6 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "Whether a successful run that has printed something is notified, as cron would mail it; false by default.") Optional<Boolean> notifyOnOutput)
         implements
             WorkloadSpec {
-    /** Creates an instance with the fields of version 0.7.0. */
-    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
-            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
-            Optional<String> concurrencyGroup, Optional<Duration> jitter, Optional<Duration> retryDelay,
-            Map<String, String> parameters) {
-        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, concurrencyGroup, jitter,
-                retryDelay, parameters, Optional.empty());
-    }
-
-    /** Creates an instance with the fields of version 0.6.0. */
-    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
-            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy,
-            Optional<String> concurrencyGroup, Optional<Duration> jitter) {
-        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, concurrencyGroup, jitter,
-                Optional.empty(), Map.of());
-    }
-
-    /** Creates an instance without a group or jitter. */
-    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
-            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
-        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Optional.empty(),
-                Optional.empty());
-    }
-
-    /** Creates an instance with the default catch-up policy. */
-    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
-            ConcurrencyPolicy concurrencyPolicy, RunLimits limits) {
-        this(template, schedule, timeZone, concurrencyPolicy, limits, Optional.empty());
-    }
-
-    /** Creates an instance with the default limits. */
-    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
-            ConcurrencyPolicy concurrencyPolicy) {
-        this(template, schedule, timeZone, concurrencyPolicy, RunLimits.DEFAULTS);
-    }
 
     /** Returns the configured restart policy; {@link RestartPolicy#OnFailure} by default. */
     public RestartPolicy restartPolicy() {

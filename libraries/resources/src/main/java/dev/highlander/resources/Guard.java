@@ -29,29 +29,8 @@ public record Guard(
     private static final Duration USUAL_OUTAGE_TOLERANCE = Duration.ofMinutes(15);
 
     /** The default settings, which {@code guard: {}} selects. */
-    public static final Guard DEFAULT = new Guard(Duration.ofSeconds(15), 0);
-
-    /** Creates an instance without pulling images in advance. */
-    public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
-            Optional<ResourceAmounts> resources, Optional<Boolean> enabled, List<String> passive) {
-        this(leaseDuration, standbys, outageTolerance, resources, enabled, passive, Optional.empty());
-    }
-
-    /** Creates an instance without passive containers. */
-    public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
-            Optional<ResourceAmounts> resources, Optional<Boolean> enabled) {
-        this(leaseDuration, standbys, outageTolerance, resources, enabled, List.of());
-    }
-
-    /** Creates an instance with the agent's default resources. */
-    public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance) {
-        this(leaseDuration, standbys, outageTolerance, Optional.empty(), Optional.empty());
-    }
-
-    /** Creates an instance with the default outage tolerance. */
-    public Guard(Duration leaseDuration, int standbys) {
-        this(leaseDuration, standbys, Optional.empty());
-    }
+    public static final Guard DEFAULT = new Guard(Duration.ofSeconds(15), 0, Optional.empty(), Optional.empty(),
+            Optional.empty(), List.of(), Optional.empty());
 
     /** Returns whether the workload opts out of the guard. */
     public boolean optsOut() {

@@ -23,17 +23,6 @@ public final class GuardRules {
      */
     public record Obstacle(String field, String found, String expected) {}
 
-    /**
-     * Returns the settings of a pod that keep the guard from working.
-     *
-     * @deprecated every probe and hook can be guarded, so only the pod counts; use {@link #of(PodSpec)}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static List<Obstacle> of(PodSpec pod, Optional<Container> main, boolean readyStandbys) {
-        return of(pod);
-    }
-
     /** Returns the settings of a pod that keep the guard from working. Field paths are relative to the pod's spec. */
     public static List<Obstacle> of(PodSpec pod) {
         List<Obstacle> obstacles = new ArrayList<>();

@@ -17,11 +17,6 @@ public record ProcessSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
 
-    /** Creates an instance without {@code startAtBoot}. */
-    public ProcessSpec(PodTemplate template, int maxRestarts, NodeLossPolicy nodeLossPolicy) {
-        this(template, maxRestarts, nodeLossPolicy, Optional.empty());
-    }
-
     /**
      * Returns the configured restart policy. The default is {@link RestartPolicy#Never}, since the controller replaces
      * a failed pod.

@@ -22,11 +22,6 @@ public record Script(
     /** The status is tested in a command of its own, because {@code ||} after the group would turn {@code set -e} off inside it. */
     private static final String STRICT_ENTRY = "{ :; %s\n}; hl_status=$?; [ $hl_status -eq 0 ] || exit $hl_status\n";
 
-    /** Creates an instance without {@code strict}. */
-    public Script(List<String> commands, String shell) {
-        this(commands, shell, Optional.empty());
-    }
-
     /** Returns the container's command. */
     public List<String> command() {
         return List.of(shell);

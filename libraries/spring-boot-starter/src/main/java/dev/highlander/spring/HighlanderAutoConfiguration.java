@@ -3,13 +3,13 @@ package dev.highlander.spring;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.LeaseStore;
-import dev.highlander.ownership.Ownerships;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.lang.management.ManagementFactory;
 import java.time.InstantSource;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -34,6 +34,8 @@ import org.springframework.core.env.Environment;
     MetricsConfiguration.class, Boot3HealthConfiguration.class,
     Boot4HealthConfiguration.class})
 public final class HighlanderAutoConfiguration {
+    private static final String LEASES = "highlanderLeaseManager";
+
     @Bean
     @ConditionalOnMissingBean(TimeSource.class)
     SystemTime highlanderTime() {
@@ -57,13 +59,14 @@ public final class HighlanderAutoConfiguration {
         return new LeaseStores(context, properties, startup, redisStartup).open(time, names);
     }
 
-    @Bean
-    @ConditionalOnMissingBean
-    Ownerships highlanderOwnerships(LeaseStore store, TimeSource time, HighlanderProperties properties,
+    /** An application's own {@link LeaseManager} may use another store, so jobs and leadership never use it. */
+    @Bean(LEASES)
+    LeaseManager highlanderLeaseManager(LeaseStore store, TimeSource time, HighlanderProperties properties,
             ObjectProvider<Fence> fence) {
         String holder = Objects.requireNonNullElseGet(properties.holder(),
                 () -> ManagementFactory.getRuntimeMXBean().getName());
-        Ownerships.Builder builder = Ownerships.over(store, time).as(holder).fencedBy(fence.getIfAvailable(Fence::none))
+        LeaseManager.Builder builder = LeaseManager.over(store, time).as(holder)
+                .fencedBy(fence.getIfAvailable(Fence::none))
                 .with(config -> config.ttl(properties.ttl()));
         try {
             return builder.open();
@@ -94,12 +97,13 @@ public final class HighlanderAutoConfiguration {
     }
 
     @Bean
-    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch,
+    JobRunner highlanderJobRunner(@Qualifier(LEASES) LeaseManager leases, LeaseStore store, LeaseNames names,
+            RunWatch watch,
             BlockedJobs blocked,
             HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
             TimeSource time) {
         return new JobRunner(
-                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
+                new Backlog(leases, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
                 blocked,
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
@@ -112,7 +116,8 @@ public final class HighlanderAutoConfiguration {
 
     @Bean
     @ConditionalOnProperty(name = "highlander.leadership.enabled", matchIfMissing = true)
-    Leadership highlanderLeadership(Ownerships ownerships, LeaseNames names, ApplicationEventPublisher events) {
-        return new Leadership(ownerships, names.leader(), events);
+    Leadership highlanderLeadership(@Qualifier(LEASES) LeaseManager leases, LeaseNames names,
+            ApplicationEventPublisher events) {
+        return new Leadership(leases, names.leader(), events);
     }
 }

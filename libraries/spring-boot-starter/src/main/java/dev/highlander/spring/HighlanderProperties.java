@@ -3,7 +3,6 @@ package dev.highlander.spring;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -53,14 +52,5 @@ public record HighlanderProperties(@Nullable Store store, @Nullable String group
      * @param keyPrefix Prefix of the keys.
      * @param replicas How many Redis replicas must acknowledge a write. By default half of those that the primary has had.
      */
-    public record Redis(@DefaultValue("highlander:") String keyPrefix, @Nullable Integer replicas) {
-        /** The constructor that Spring Boot binds. */
-        @ConstructorBinding
-        public Redis {}
-
-        /** Creates an instance that waits for half of the replicas. */
-        public Redis(String keyPrefix) {
-            this(keyPrefix, null);
-        }
-    }
+    public record Redis(@DefaultValue("highlander:") String keyPrefix, @Nullable Integer replicas) {}
 }

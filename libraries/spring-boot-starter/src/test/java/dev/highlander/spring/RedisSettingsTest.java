@@ -3,7 +3,7 @@ package dev.highlander.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.ownership.Ownerships;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ class RedisSettingsTest {
                     .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory(
                             new RedisStaticMasterReplicaConfiguration("127.0.0.1", replica.port()).node("127.0.0.1",
                                     primary.port())))
-                    .run(context -> assertThat(context.getBean(Ownerships.class).tryTake("lock")).isPresent());
+                    .run(context -> assertThat(context.getBean(LeaseManager.class).tryTake("lock")).isPresent());
         }
     }
 

@@ -14,7 +14,6 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Loss;
-import dev.highlander.ownership.Ownerships;
 import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -112,6 +111,16 @@ class StarterTest {
         reporting.withPropertyValues("highlander.group=billing").run(context -> context.getBean(Report.class).write());
 
         assertThat(runs).hasSize(2);
+    }
+
+    @Test
+    void jobsDoNotUseTheApplicationsOwnLeaseManager() {
+        reporting.withBean("leases", LeaseManager.class,
+                () -> LeaseManager.over(new InProcessLeaseStore(time), time).as("own").open(),
+                bean -> bean.setPrimary(true)).run(context -> context.getBean(Report.class).write());
+        reporting.run(context -> context.getBean(Report.class).write());
+
+        assertThat(runs).hasSize(1);
     }
 
     @Test
@@ -313,7 +322,7 @@ class StarterTest {
         reporting.run(watching -> {
             Callable<Object> jobs = () -> Objects
                     .requireNonNull(watching.getBean(JobsEndpoint.class).status().get("jobs"));
-            replica.withPropertyValues("highlander.holder=other").run(other -> other.getBean(Ownerships.class)
+            replica.withPropertyValues("highlander.holder=other").run(other -> other.getBean(LeaseManager.class)
                     .runOnce("shop/jobs/report", Instant.ofEpochSecond(60), ownership -> seen.add(jobs.call())));
             seen.add(jobs.call());
         });
@@ -520,7 +529,7 @@ class StarterTest {
 
     private void abandon(Instant scheduled) {
         replica.run(context -> assertThatThrownBy(
-                () -> context.getBean(Ownerships.class).runOnce("shop/jobs/yearly", scheduled, ownership -> {
+                () -> context.getBean(LeaseManager.class).runOnce("shop/jobs/yearly", scheduled, ownership -> {
                     throw new InterruptedException();
                 })).isInstanceOf(InterruptedException.class));
     }

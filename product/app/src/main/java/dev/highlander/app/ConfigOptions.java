@@ -87,16 +87,6 @@ public final class ConfigOptions {
     String logLevel;
 
     /**
-     * Reads the configuration: these options, this process's environment, and a file.
-     *
-     * @param file the file, or null for the default location
-     * @throws UserError with a line for each problem
-     */
-    public LoadedConfig load(@Nullable Path file) {
-        return load(file, Map.of());
-    }
-
-    /**
      * The same with more options.
      *
      * @param file the file, or null for the default location

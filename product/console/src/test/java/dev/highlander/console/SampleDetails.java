@@ -55,10 +55,12 @@ record SampleDetails(Instant now) {
                 List.of(new EventView(now.minusSeconds(95_000), true, "BackoffLimitExceeded",
                         "Job default/daily-report-29556570", "Job has reached the specified backoff limit", 1)),
                 Optional.of(new Cron("30 10 * * *", "Europe/Berlin", false, ago(-77_400), List.of(
-                        new Run("daily-report-29558010", ago(9000), ago(9000), ago(8700), "Succeeded", ""),
-                        new Run("daily-report-x7k2p", Optional.empty(), ago(50_000), ago(49_720), "Succeeded", ""),
+                        new Run("daily-report-29558010", ago(9000), ago(9000), ago(8700), "Succeeded", "", "Succeeded",
+                                0, "", ""),
+                        new Run("daily-report-x7k2p", Optional.empty(), ago(50_000), ago(49_720), "Succeeded", "",
+                                "Succeeded", 0, "", ""),
                         new Run("daily-report-29556570", ago(95_400), ago(95_400), ago(95_000), "Failed",
-                                "BackoffLimitExceeded")),
+                                "BackoffLimitExceeded", "Failed", 0, "", "")),
                         Optional.of(new WorkloadDetail.Backlog("2 of 7 times succeeded, 1 failed, 4 waiting", 7, 4, 0,
                                 2, 1, 0, 0, ago(500_000), List.of(new WorkloadDetail.FailedTime(
                                         now.minusSeconds(586_400), "daily-report-btp3k200", "DeadlineExceeded")))))),

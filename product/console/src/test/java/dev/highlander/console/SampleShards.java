@@ -62,7 +62,7 @@ final class SampleShards {
         return new Shard(name, state, false, acts ? name : "", "north", 3_000_017, (double) slots / SLOTS, keys, load,
                 16, queued, 40_112, 7,
                 queued > 100 ? List.of("ConfigMap/shop/order-711: shop.example answered 422") : List.of(),
-                Optional.of(heartbeat), 6000, owned);
+                Optional.of(heartbeat), 6000, owned, queued > 100 ? 1 : 0, "", Optional.empty());
     }
 
     private static EventView event(Instant at, boolean warning, String reason, String message) {

@@ -246,10 +246,11 @@ final class ScenarioSource extends SampleSource {
                         new WorkloadDetail.Container(MARKUP, MARKUP, "waiting", MARKUP, MARKUP, 0, Optional.empty())))),
                 moreEvents,
                 Optional.of(new WorkloadDetail.Cron(MARKUP, MARKUP, true, Optional.empty(),
-                        List.of(new WorkloadDetail.Run(MARKUP, at, at, at, "Failed", MARKUP)))),
+                        List.of(new WorkloadDetail.Run(MARKUP, at, at, at, "Failed", MARKUP, "Failed", 0, "", "")),
+                        Optional.empty())),
                 new Timeline("pods", at, "unconfirmed", MARKUP, List.of(new Timeline.Entry("held", MARKUP, MARKUP,
                         MARKUP, MARKUP, Optional.empty(), at, Optional.empty(), true, MARKUP, MARKUP))),
-                Optional.of(new WorkloadDetail.Exit(MARKUP, 1, at, List.of(MARKUP))));
+                Optional.of(new WorkloadDetail.Exit(MARKUP, 1, at, List.of(MARKUP), "")));
     }
 
     @Override

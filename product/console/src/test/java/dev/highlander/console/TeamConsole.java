@@ -193,7 +193,7 @@ final class TeamConsole implements AutoCloseable {
 
         @Override
         public List<Server> list() {
-            return List.of(new Server("one", true, State.Ready, false, "0.10.0", Optional.empty(), List.of()));
+            return List.of(new Server("one", true, State.Ready, false, "0.10.0", Optional.empty(), List.of(), "", ""));
         }
 
         @Override

@@ -67,13 +67,7 @@ public final class WorkloadLogs {
      */
     public record Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
             Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until,
-            boolean allAttempts) {
-        /** Of one attempt, up to its end. */
-        public Part(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-                Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
-            this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
-        }
-    }
+            boolean allAttempts) {}
 
     /**
      * A log as it is at that moment.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.GuardConfig;
+import dev.highlander.resources.config.RegistryConfig;
 import dev.highlander.resources.custom.Phase;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -46,7 +47,7 @@ class ControllerSettingsTest {
     }
 
     private void leadWith(boolean guardByDefault, String clusterName) {
-        cluster.guard = new GuardConfig(guardByDefault, List.of(), List.of());
+        cluster.guard = new GuardConfig(guardByDefault, List.of(), List.of(), RegistryConfig.NONE, true);
         cluster.name = clusterName;
         cluster.lead();
         cluster.until("it is completed", () -> cluster.status("once").phase() == Phase.Completed);

@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.GuardConfig;
+import dev.highlander.resources.config.RegistryConfig;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -32,7 +33,7 @@ class GuardSetUpTest {
     @Test
     void theDefaultGuardAppliesToEligibleWorkloadsThatDoNotOptOut() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
-            cluster.guard = new GuardConfig(true, List.of(), List.of("amd64"));
+            cluster.guard = new GuardConfig(true, List.of(), List.of("amd64"), RegistryConfig.NONE, true);
             cluster.apply(WorkloadKind.PROCESS, "silent", RUN.formatted("a"));
             cluster.apply(WorkloadKind.SERVICE, "single", RUN.formatted("b") + "replicas: 1");
             cluster.apply(WorkloadKind.PROCESS, "out", RUN.formatted("c") + "guard: {enabled: false}");

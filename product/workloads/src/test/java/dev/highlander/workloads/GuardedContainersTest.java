@@ -9,6 +9,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.GuardConfig;
+import dev.highlander.resources.config.RegistryConfig;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.GuardStatus;
@@ -105,7 +106,7 @@ class GuardedContainersTest {
     @Test
     void theDefaultGuardReadsNoRegistry() {
         List<String> read = new CopyOnWriteArrayList<>();
-        cluster.guard = new GuardConfig(true, List.of(), List.of());
+        cluster.guard = new GuardConfig(true, List.of(), List.of(), RegistryConfig.NONE, true);
         cluster.standby().readImagesFrom((image, _) -> {
             read.add(image);
             throw new IOException("it is down");

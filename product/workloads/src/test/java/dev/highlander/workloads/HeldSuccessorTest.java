@@ -9,6 +9,7 @@ import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.GuardConfig;
+import dev.highlander.resources.config.RegistryConfig;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadReport;
@@ -65,7 +66,7 @@ class HeldSuccessorTest {
 
     HeldSuccessorTest() throws InterruptedException {
         cluster = new WorkloadCluster();
-        cluster.guard = new GuardConfig(false, List.of(LISTED), List.of());
+        cluster.guard = new GuardConfig(false, List.of(LISTED), List.of(), RegistryConfig.NONE, true);
     }
 
     @ParameterizedTest

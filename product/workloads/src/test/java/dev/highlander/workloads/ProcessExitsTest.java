@@ -184,7 +184,7 @@ class ProcessExitsTest {
     private String previousLog() throws IOException {
         try (InputStream log = cluster.leader().logs().open(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"),
                 new WorkloadLogs.Part(Optional.empty(), Optional.empty(), true, Optional.empty(), Optional.empty(),
-                        Optional.empty(), false))
+                        Optional.empty(), false, Optional.empty(), false))
                 .text()) {
             return new String(log.readAllBytes(), StandardCharsets.UTF_8);
         }

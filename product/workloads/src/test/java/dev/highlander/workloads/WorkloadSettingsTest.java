@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
-import dev.highlander.ownership.Loss;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.workloads.render.RenderIdentity;
 import java.time.Duration;
@@ -33,11 +33,11 @@ class WorkloadSettingsTest {
         ManualTime time = new ManualTime();
         try (InProcessLeaseStore store = new InProcessLeaseStore(time);
                 Elector elector = Elector.start(ElectorConfig.builder("lease", "me").ttl(ttl).build(),
-                        Surroundings.of(store, time).withAnnouncer(Runnable::run), new Silent())) {
-            time.pass(ttl);
+                        ElectorContext.of(store, time).withListenerExecutor(Runnable::run), new Silent())) {
+            time.advance(ttl);
             Ownership ownership = elector.ownership().orElseThrow();
             for (int i = 0; i < 300; i++) {
-                time.pass(ttl.dividedBy(100));
+                time.advance(ttl.dividedBy(100));
                 ownership.require(bound);
             }
             assertThat(ownership.isHeld()).isTrue();

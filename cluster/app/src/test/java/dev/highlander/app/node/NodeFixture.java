@@ -33,7 +33,7 @@ final class NodeFixture {
 
     NodeFixture(Path directory) throws Exception {
         LocalNodes nodes = new LocalNodes(InstantSource.system());
-        cluster = TestCluster.start(TestCluster.Options.defaults().reaching(nodes));
+        cluster = TestCluster.start(TestCluster.Options.defaults().withNodeStreams(nodes));
         KubernetesClient own = cluster.client();
         // No controllers run here, so create what every pod mounts.
         own.resource(new ServiceAccountBuilder().withNewMetadata().withName("default").withNamespace("default")

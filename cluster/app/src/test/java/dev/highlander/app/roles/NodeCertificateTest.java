@@ -42,7 +42,7 @@ class NodeCertificateTest {
             assertThat(presented(pki, server)).isEqualTo(first.certificate());
 
             Credential second = write(pki, kubeconfig);
-            time.pass(Duration.ofMinutes(1));
+            time.advance(Duration.ofMinutes(1));
 
             await().atMost(Duration.ofSeconds(60)).until(() -> presented(pki, server).equals(second.certificate()));
         }

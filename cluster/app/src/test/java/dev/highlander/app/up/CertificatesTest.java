@@ -63,7 +63,7 @@ class CertificatesTest {
         String kubeconfig = kubeconfig();
 
         time.stepWallClock(Duration.ofDays(330));
-        time.pass(HALF_A_DAY);
+        time.advance(HALF_A_DAY);
 
         await().during(Duration.ofMillis(200)).until(() -> shown().equals(shown) && kubeconfig().equals(kubeconfig));
     }
@@ -74,7 +74,7 @@ class CertificatesTest {
         String kubeconfig = kubeconfig();
 
         time.stepWallClock(Duration.ofDays(340));
-        time.pass(HALF_A_DAY);
+        time.advance(HALF_A_DAY);
 
         await().until(() -> !shown().equals(shown) && !kubeconfig().equals(kubeconfig));
         assertThat(shown().getNotAfter()).isAfter(shown.getNotAfter());
@@ -91,7 +91,7 @@ class CertificatesTest {
             X509Certificate shown = shown();
 
             time.stepWallClock(Duration.ofDays(340));
-            time.pass(HALF_A_DAY);
+            time.advance(HALF_A_DAY);
 
             await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> !shown().equals(shown));
         }
@@ -105,7 +105,7 @@ class CertificatesTest {
                 .containsEntry("front-proxy-client", before);
 
         time.stepWallClock(Duration.ofDays(340));
-        time.pass(HALF_A_DAY);
+        time.advance(HALF_A_DAY);
 
         await().atMost(Duration.ofSeconds(60)).until(() -> expiries().values().stream().allMatch(end -> end > before));
         assertThat(expiries()).containsEntry("front-proxy-client",
@@ -123,7 +123,7 @@ class CertificatesTest {
             X509Certificate shown = shown();
             time.stepWallClock(Duration.ofDays(340));
             await().until(() -> {
-                time.pass(HALF_A_DAY);
+                time.advance(HALF_A_DAY);
                 return !shown().equals(shown);
             });
         }

@@ -84,7 +84,7 @@ class ChunkingConformanceTest {
             namespace.getMetadata().getAnnotations().put("touched", "yes");
             return namespace;
         });
-        cluster.forgetHistory();
+        cluster.compact();
         KubernetesClientException gone = Objects.requireNonNull(catchThrowableOfType(KubernetesClientException.class,
                 () -> page(first.getMetadata().getContinue())));
         assertThat(gone.getCode()).isEqualTo(410);

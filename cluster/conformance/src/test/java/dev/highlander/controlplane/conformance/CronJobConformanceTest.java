@@ -63,7 +63,7 @@ class CronJobConformanceTest {
         client.batch().v1().cronjobs().inNamespace(NAMESPACE).delete();
         // The garbage collector's retries wait for the clock.
         eventually(() -> {
-            TIME.pass(Duration.ofMinutes(1));
+            TIME.advance(Duration.ofMinutes(1));
             assertThat(jobs()).isEmpty();
         });
     }
@@ -172,7 +172,7 @@ class CronJobConformanceTest {
      * each CronJob is changed too.
      */
     private static void minutePasses() {
-        TIME.pass(Duration.ofMinutes(1));
+        TIME.advance(Duration.ofMinutes(1));
         for (CronJob cronJob : client.batch().v1().cronjobs().inNamespace(NAMESPACE).list().getItems()) {
             client.resource(cronJob).patch(PatchContext.of(PatchType.JSON_MERGE),
                     "{\"metadata\":{\"annotations\":{\"time\":\"" + TIME.clock().instant() + "\"}}}");

@@ -25,7 +25,7 @@ final class FastForwardTime implements AutoCloseable {
     void pass(Duration duration) {
         passing.lock();
         try {
-            time.pass(duration);
+            time.advance(duration);
         } finally {
             passing.unlock();
         }

@@ -52,7 +52,7 @@ class ServiceNetworkTest {
     /** Routes are machine-wide, so this range must differ from those of other running clusters. */
     private static final ServiceRange RANGE = ServiceRange.parse("10.98.0.0/16");
     private static final TestCluster.Options CLUSTER = TestCluster.Options.defaults()
-            .serving(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size()));
+            .withServiceAddresses(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size()));
 
     private static SystemTime time;
     private static TestCluster api;

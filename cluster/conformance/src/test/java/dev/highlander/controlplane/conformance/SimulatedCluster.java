@@ -53,7 +53,7 @@ final class SimulatedCluster implements AutoCloseable {
         this.time = time;
         this.clock = clock;
         controllers = Controllers.start(client(), Controllers.Options.DEFAULT.withRootCa("the authority's PEM")
-                .withApiServer(new ApiServiceController.Place(NODES.getFirst(), "127.0.0.1", 6443)), time,
+                .withApiServer(new ApiServiceController.Place(NODES.getFirst(), "127.0.0.1", 6443, "10.96.0.1")), time,
                 clock);
         scheduler = Scheduler.start(client(), Scheduler.Settings.DEFAULT, time, clock);
         for (String node : NODES) {

@@ -139,7 +139,7 @@ class ControllersClusterTest {
         });
         client.configMaps().inNamespace("team").withName("held").edit(map -> new ConfigMapBuilder(map).editMetadata()
                 .withFinalizers(List.of()).endMetadata().build());
-        time.pass(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
         eventually(() -> assertThat(client.namespaces().withName("team").get()).isNull());
     }
 
@@ -217,7 +217,7 @@ class ControllersClusterTest {
         // Each round advances the clock by half a second, while one of the two nodes keeps sending heartbeats.
         AtomicInteger beats = new AtomicInteger();
         Runnable round = () -> {
-            time.pass(Duration.ofMillis(500));
+            time.advance(Duration.ofMillis(500));
             beat("alive", beats.incrementAndGet());
         };
         eventually(round, () -> {
@@ -250,7 +250,7 @@ class ControllersClusterTest {
 
     private void eventually(ThrowingRunnable check) {
         // Advance the clock so that retries run.
-        eventually(() -> time.pass(Duration.ofMillis(50)), check);
+        eventually(() -> time.advance(Duration.ofMillis(50)), check);
     }
 
     private static void eventually(Runnable round, ThrowingRunnable check) {

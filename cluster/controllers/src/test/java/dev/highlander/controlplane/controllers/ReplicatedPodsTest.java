@@ -55,7 +55,7 @@ class ReplicatedPodsTest {
         eventually(() -> assertThat(web().getStatus().getReadyReplicas()).isEqualTo(1));
         assertThat(web().getStatus().getAvailableReplicas()).isNull();
 
-        time.pass(Duration.ofSeconds(60));
+        time.advance(Duration.ofSeconds(60));
         afterTimer(() -> assertThat(web().getStatus().getAvailableReplicas()).isEqualTo(1));
     }
 
@@ -64,9 +64,9 @@ class ReplicatedPodsTest {
         client.resource(deployment("web")).create();
         eventually(() -> assertThat(reason("Progressing")).isEqualTo("ReplicaSetUpdated"));
 
-        time.pass(Duration.ofSeconds(570));
+        time.advance(Duration.ofSeconds(570));
         assertThat(reason("Progressing")).isEqualTo("ReplicaSetUpdated");
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         afterTimer(() -> assertThat(reason("Progressing")).isEqualTo("ProgressDeadlineExceeded"));
     }
 
@@ -129,7 +129,7 @@ class ReplicatedPodsTest {
     /** Conflicts are retried after a few milliseconds, so the clock has to advance. */
     private void eventually(ThrowingRunnable check) {
         Waits.eventually(() -> {
-            time.pass(Duration.ofMillis(10));
+            time.advance(Duration.ofMillis(10));
             check.run();
         });
     }
@@ -137,7 +137,7 @@ class ReplicatedPodsTest {
     /** A reconcile that was in flight when the clock jumped sets its timer late by that jump, so time goes on in large steps. */
     private void afterTimer(ThrowingRunnable check) {
         eventually(() -> {
-            time.pass(Duration.ofSeconds(10));
+            time.advance(Duration.ofSeconds(10));
             check.run();
         });
     }

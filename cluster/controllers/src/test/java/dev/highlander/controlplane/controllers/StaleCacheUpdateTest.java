@@ -128,7 +128,7 @@ class StaleCacheUpdateTest {
     /** Retries and rate limits wait on the manual clock, so it has to advance. */
     private void eventually(ThrowingRunnable check) {
         Waits.eventually(() -> {
-            time.pass(Duration.ofMillis(10));
+            time.advance(Duration.ofMillis(10));
             check.run();
         });
     }

@@ -137,7 +137,7 @@ class StartAndGiveBackTest {
 
         cutPower();
         reconcile(unclaimed); // a cache that is behind
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         reconcile(stored());
 
         assertThat(starts).isOne();
@@ -149,7 +149,7 @@ class StartAndGiveBackTest {
     void anErasedAttemptKeepsTheStartThatWasReported() throws Exception {
         reconcile(create(plainRun("Never")));
         String started = NodeFixture.main(stored()).getState().getRunning().getStartedAt();
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
 
         cutPower();
         reconcile(stored());
@@ -172,7 +172,7 @@ class StartAndGiveBackTest {
     void aRetryInPlaceThatAPowerCutHasErasedCounts() throws Exception {
         reconcile(create(plainRun("OnFailure")));
         containers.kill(new Attempt(uid(stored()), "main", 0));
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         reconcile(stored());
         assertThat(StartClaims.attemptsOf(stored())).containsEntry("main", 1);
 
@@ -215,7 +215,7 @@ class StartAndGiveBackTest {
         failStarts(new IOException("cannot read what the supervisor has written"));
         reconcile(create(plainRun("Never")));
         failStarts(MachineFaults.refusal(new IOException("cannot fork")));
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         reconcile(stored());
         beforeStart = () -> true;
 
@@ -348,7 +348,7 @@ class StartAndGiveBackTest {
         failStarts(MachineFaults.refusal(new IOException("cannot fork")));
         reconcile(create(run()));
         beforeStart = () -> true;
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
 
         reconcile(annotate(StartClaim.GIVE_BACK, "true"));
         node = newProcess();
@@ -371,7 +371,7 @@ class StartAndGiveBackTest {
         reconcile(create(run()));
         containers.kill(new Attempt(uid(stored()), "main", 0));
         failStarts(MachineFaults.refusal(new IOException("cannot fork")));
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         reconcile(stored());
 
         assertClaimStays();

@@ -123,7 +123,7 @@ class FiltersTest {
                 .hasEntrySatisfying("lost", message -> assertThat(message).startsWith(
                         "0/3 nodes are available: 3 node(s) didn't satisfy plugin(s) [NodeAffinity]."));
         world.node("gone");
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(world.settle()).containsEntry("lost", "gone");
     }
 
@@ -179,7 +179,7 @@ class FiltersTest {
                 .endsWith("1" + NOT_HELPFUL);
 
         world.standing("db", "a", label("app", "database"));
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(world.settle()).containsEntry("p", "a");
     }
 
@@ -195,7 +195,7 @@ class FiltersTest {
         world.pod("guest", label("app", "x"));
         assertThat(world.settle().get("guest")).contains("3 node(s) didn't satisfy existing pods anti-affinity rules.");
         world.planner.gone("uid-p1", world.time.nanos());
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(world.settle()).hasSize(2).hasSize(2);
     }
 

@@ -47,7 +47,7 @@ class PlannerPropertiesTest {
                     }
                 }
                 case 4 -> finishOne(world, random, open, truth);
-                default -> world.time.pass(Duration.ofMillis(random.nextInt(3000)));
+                default -> world.time.advance(Duration.ofMillis(random.nextInt(3000)));
             }
             assertNotOverfilled(truth, size);
         }
@@ -57,7 +57,7 @@ class PlannerPropertiesTest {
         // Each round exceeds any backoff, but the total is below the periodic retry, so events must have requeued every
         // pod.
         for (int round = 0; round < 20; round++) {
-            world.time.pass(Duration.ofSeconds(11));
+            world.time.advance(Duration.ofSeconds(11));
             for (Verdict verdict : world.verdicts()) {
                 if (verdict.choice() instanceof ScheduleResult.Node to) {
                     bind(world, verdict, to.node(), truth);

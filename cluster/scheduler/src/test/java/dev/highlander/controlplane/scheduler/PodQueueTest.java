@@ -30,7 +30,7 @@ class PodQueueTest {
         put(pod("a", 0));
         Attempt attempt = take();
         queue.stuck(attempt, Set.of(ClusterEvent.ROOM), time.nanos());
-        time.pass(Duration.ofSeconds(20));
+        time.advance(Duration.ofSeconds(20));
 
         queue.happened(ClusterEvent.PODS, _ -> true, time.nanos());
         assertThat(drain()).isEmpty();
@@ -44,7 +44,7 @@ class PodQueueTest {
         for (int i = 0; i < 3; i++) {
             queue.stuck(take(), Set.of(ClusterEvent.ROOM), time.nanos());
         }
-        time.pass(Duration.ofSeconds(20));
+        time.advance(Duration.ofSeconds(20));
 
         queue.happened(ClusterEvent.ROOM, pod -> pod.name().name().equals("b"), time.nanos());
         assertThat(drain()).containsExactly("b");
@@ -56,7 +56,7 @@ class PodQueueTest {
     void nominationDoesNotRequeuePod() {
         put(pod("a", 0));
         queue.stuck(take(), Set.of(ClusterEvent.ROOM), time.nanos());
-        time.pass(Duration.ofSeconds(20));
+        time.advance(Duration.ofSeconds(20));
 
         put(PodFacts.of(builder("a", 0).withNewStatus().withNominatedNodeName("n").endStatus().build()));
         assertThat(drain()).isEmpty();
@@ -69,9 +69,9 @@ class PodQueueTest {
         queue.stuck(take(), Set.of(), time.nanos());
 
         assertThat(queue.nextDue()).hasValue(time.nanos() + Duration.ofMinutes(5).toNanos());
-        time.pass(Duration.ofMinutes(5).minusNanos(1));
+        time.advance(Duration.ofMinutes(5).minusNanos(1));
         assertThat(drain()).isEmpty();
-        time.pass(Duration.ofNanos(1));
+        time.advance(Duration.ofNanos(1));
         assertThat(drain()).containsExactly("a");
     }
 
@@ -84,9 +84,9 @@ class PodQueueTest {
         for (int seconds : List.of(2, 4, 8, 10, 10)) {
             queue.stuck(attempt, Set.of(ClusterEvent.ROOM), time.nanos());
             queue.happened(ClusterEvent.ROOM, _ -> true, time.nanos());
-            time.pass(Duration.ofSeconds(seconds).minusNanos(1));
+            time.advance(Duration.ofSeconds(seconds).minusNanos(1));
             assertThat(queue.take(time.nanos())).as("before %d s", seconds).isNull();
-            time.pass(Duration.ofNanos(1));
+            time.advance(Duration.ofNanos(1));
             attempt = take();
         }
         assertThat(attempt.tries()).isEqualTo(7);
@@ -98,7 +98,7 @@ class PodQueueTest {
         queue.failed(take(), time.nanos());
 
         assertThat(queue.counts()).isEqualTo(new PodQueue.Counts(0, 1, 0, 0));
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(drain()).containsExactly("a");
     }
 
@@ -118,7 +118,7 @@ class PodQueueTest {
     void specChangeRequeuesStuckPodButStatusChangeDoesNot() {
         put(pod("a", 0));
         queue.stuck(take(), Set.of(ClusterEvent.ROOM), time.nanos());
-        time.pass(Duration.ofSeconds(5));
+        time.advance(Duration.ofSeconds(5));
 
         put(PodFacts.of(builder("a", 0).withNewStatus().withPhase("Pending").addNewCondition().withType("PodScheduled")
                 .endCondition()
@@ -136,7 +136,7 @@ class PodQueueTest {
         List.of("active", "failed", "stuck").forEach(name -> queue.remove("uid-" + name));
 
         queue.happened(ClusterEvent.ROOM, _ -> true, time.nanos());
-        time.pass(Duration.ofMinutes(10));
+        time.advance(Duration.ofMinutes(10));
         assertThat(drain()).isEmpty();
         assertThat(queue.nextDue()).isEmpty();
     }

@@ -82,7 +82,7 @@ class PreemptionTest {
         world.node("a").standing("low", "a", cpu("2")).standing("low2", "a", cpu("2"));
         List<String> victims = victims(tried("vip", cpu("2").andThen(priority(10))));
         assertThat(victims).hasSize(1);
-        world.time.pass(Duration.ofMinutes(6));
+        world.time.advance(Duration.ofMinutes(6));
 
         // A periodic retry while the victim is still terminating.
         assertThat(world.settle().get("vip")).isEqualTo("0/1 nodes are available: 1 Insufficient cpu."
@@ -90,7 +90,7 @@ class PreemptionTest {
         world.planner.gone("uid-" + victims.getFirst(), world.time.nanos());
         world.pod("sneaky", cpu("2"));
         assertThat(world.settle().get("sneaky")).startsWith("0/1 nodes are available: 1 Insufficient cpu.");
-        world.time.pass(Duration.ofSeconds(10));
+        world.time.advance(Duration.ofSeconds(10));
         assertThat(world.settle()).containsEntry("vip", "a");
     }
 
@@ -102,10 +102,10 @@ class PreemptionTest {
         ScheduleResult.Unschedulable decision = tried("king", cpu("4").andThen(priority(20)));
         assertThat(room(decision).victims()).as("the victim of the other is going anyway").isEmpty();
         assertThat(room(decision).displaced()).extracting(pod -> pod.name().name()).containsExactly("vip");
-        world.time.pass(Duration.ofSeconds(2));
+        world.time.advance(Duration.ofSeconds(2));
         assertThat(world.settle().get("vip")).contains("Insufficient cpu");
         world.planner.gone("uid-low", world.time.nanos());
-        world.time.pass(Duration.ofSeconds(10));
+        world.time.advance(Duration.ofSeconds(10));
         assertThat(world.settle()).containsEntry("king", "a");
     }
 
@@ -117,7 +117,7 @@ class PreemptionTest {
         PodFacts victim = room(nowhere(verdict)).victims().getFirst();
 
         world.planner.evictionFailed(verdict.attempt().pod(), victim, world.time.nanos());
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(victims(nowhere(world.verdicts().getFirst()))).containsExactly("low");
     }
 

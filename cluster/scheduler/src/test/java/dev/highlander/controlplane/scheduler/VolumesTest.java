@@ -49,7 +49,7 @@ class VolumesTest {
                         + NOT_HELPFUL));
 
         // Creating or binding a claim requeues the pods that use it.
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         world.seen(volume("v", "now", 1, null)).seen(bound("unbound", "v")).seen(bound("missing", "v"));
         assertThat(world.settle()).extractingByKeys("unbound", "missing").isSubsetOf("a", "b");
     }
@@ -140,12 +140,12 @@ class VolumesTest {
         world.seen(claim("data", "made").build());
         assertThat(world.settle()).containsEntry("p", "running PreBind plugin \"VolumeBinding\": binding volumes:"
                 + " provisioning failed for PVC \"ns/data\"");
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(world.verdicts()).singleElement()
                 .satisfies(verdict -> assertThat(verdict.choice()).isInstanceOf(ScheduleResult.Node.class));
 
         // The wait times out.
-        world.time.pass(Duration.ofMinutes(10));
+        world.time.advance(Duration.ofMinutes(10));
         assertThat(world.settle()).hasEntrySatisfying("p",
                 message -> assertThat(message).endsWith("timed out waiting for the condition"));
     }
@@ -159,7 +159,7 @@ class VolumesTest {
         assertThat(world.settle().get("p")).startsWith("0/2 nodes are available: 2 node(s) unavailable due to"
                 + " PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod.");
         world.planner.gone("uid-user", world.time.nanos());
-        world.time.pass(Duration.ofSeconds(1));
+        world.time.advance(Duration.ofSeconds(1));
         assertThat(world.settle()).containsKey("p").doesNotContainValue("").allSatisfy(
                 (_, node) -> assertThat(node).isIn("a", "b"));
     }

@@ -9,10 +9,10 @@ import dev.highlander.bench.load.OpenLoop;
 import dev.highlander.bench.load.OpenLoop.Outcome;
 import dev.highlander.bench.load.Script;
 import dev.highlander.bench.server.RunningServer;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Ownerships;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,10 +70,10 @@ final class OverloadScenario {
         Holder holder = new Holder();
         try (OpenedStore store = new StoreAddress.Kubernetes(kubeconfig, null, target.namespace()).open(LEASE_TTL,
                 target.time());
-                Ownerships electors = Ownerships.over(store.store(), target.time()).as("bench")
+                LeaseManager electors = LeaseManager.over(store.store(), target.time()).as("bench")
                         .with(config -> config.ttl(LEASE_TTL)).open()) {
             for (int i = 0; i < LEASES; i++) {
-                electors.announce("lease-" + i, holder);
+                electors.campaign("lease-" + i, holder);
             }
             if (!holder.acquired.await(1, TimeUnit.MINUTES)) {
                 throw new LoadException("the electors did not acquire their Leases within a minute", null);

@@ -3,6 +3,7 @@ package dev.highlander.bench.election;
 import dev.highlander.bench.election.witness.WitnessLink;
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.ElectorStatus;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.EpochRegression;
@@ -12,7 +13,6 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class Contender implements OwnershipListener {
         Contender contender = new Contender(options, out, time, WitnessLink.open(options.witness()));
         Elector elector = Elector.start(
                 ElectorConfig.builder(options.lease().value(), options.holder()).ttl(options.ttl()).build(),
-                Surroundings.of(store.store(), time).withFence(
+                ElectorContext.of(store.store(), time).withFence(
                         options.fenced() ? new WitnessFence(WitnessLink.open(options.witness())) : Fence.none()),
                 contender);
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("contender-end").unstarted(() -> {

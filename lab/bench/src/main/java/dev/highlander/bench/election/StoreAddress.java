@@ -176,7 +176,7 @@ public sealed interface StoreAddress {
 
         @Override
         public OpenedStore open(Duration ttl, TimeSource time) {
-            PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(url).answerTimeout(timeout(ttl))
+            PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(url).responseTimeout(timeout(ttl))
                     .connectTimeout(Duration.ofSeconds(1)).restartWait(false).build();
             return new OpenedStore(PostgresLeaseStore.open(config, time), () -> {});
         }

@@ -20,17 +20,6 @@ public record FailoverOptions(List<Fault> faults, List<Extra> extras, List<Progr
     /** The default length of an outage. */
     public static final Duration OUTAGE = Duration.ofMinutes(1);
 
-    /** Creates options with the default outage. */
-    public FailoverOptions(List<Fault> faults, List<Extra> extras, List<Program> programs, int workloads, int rounds,
-            Duration lease, Duration steady) {
-        this(faults, extras, programs, workloads, rounds, lease, steady, OUTAGE);
-    }
-
-    /** Creates options with the heartbeat program and the default lease. */
-    public FailoverOptions(List<Fault> faults, List<Extra> extras, int workloads, int rounds, Duration steady) {
-        this(faults, extras, List.of(Program.HEARTBEAT), workloads, rounds, LEASE, steady);
-    }
-
     /** What is measured besides guarded workloads. */
     public enum Extra {
         /** A Deployment and a StatefulSet without a guard. */

@@ -35,12 +35,6 @@ public record RaftBenchOptions(List<RaftPhase> phases, int runs, int transfers, 
         }
     }
 
-    /** With a warm-up of 10,000 writes. */
-    public RaftBenchOptions(List<RaftPhase> phases, int runs, int transfers, Duration idle, Duration writing,
-            List<Integer> clients, int valueBytes, long seed) {
-        this(phases, runs, transfers, idle, writing, 10_000, clients, valueBytes, seed);
-    }
-
     private static void atLeastOne(String field, int value) {
         if (value < 1) {
             throw new IllegalArgumentException(field + ": " + value + ", expected 1 or more");

@@ -15,11 +15,6 @@ import dev.highlander.bench.raft.node.WriteLoad;
  */
 public record WriteRow(String system, String storage, boolean tls, String through, int clients, boolean warm,
         WriteLoad.Figures figures) {
-    /** A cold measurement. */
-    public WriteRow(String system, String storage, boolean tls, String through, int clients,
-            WriteLoad.Figures figures) {
-        this(system, storage, tls, through, clients, false, figures);
-    }
 
     String state() {
         return warm ? "warm" : "cold";

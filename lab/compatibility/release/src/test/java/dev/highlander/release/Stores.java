@@ -107,7 +107,7 @@ final class Stores implements AutoCloseable {
     LeaseStore postgresLeases(String schema, boolean sessions) {
         PostgresLeaseStore store = PostgresLeaseStore.open(
                 PostgresLeaseStoreConfig.builder("postgres://postgres@127.0.0.1:" + postgresPort + "/postgres")
-                        .schema(schema).sessionWatch(sessions).answerTimeout(TIMEOUT).connectTimeout(TIMEOUT).build(),
+                        .schema(schema).sessionWatch(sessions).responseTimeout(TIMEOUT).connectTimeout(TIMEOUT).build(),
                 time);
         await().atMost(TIMEOUT).until(store::isConnected);
         return store;
@@ -115,7 +115,7 @@ final class Stores implements AutoCloseable {
 
     RaftNode raft() throws IOException {
         return RaftNode.start(RaftConfig.builder("a", List.of(new RaftMember("a", "127.0.0.1", raftPort)))
-                .bind("127.0.0.1").dataDir(directory.resolve("raft")).insecure().patience(TIMEOUT).build(), time,
+                .bind("127.0.0.1").dataDir(directory.resolve("raft")).insecure().requestTimeout(TIMEOUT).build(), time,
                 InstantSource.system());
     }
 

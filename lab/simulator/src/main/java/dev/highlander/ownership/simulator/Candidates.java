@@ -2,10 +2,10 @@ package dev.highlander.ownership.simulator;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseTable;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 
 /**
  * Creates the system under test: the electors and each store's protocol. Mutation tests override a method with a broken
@@ -16,7 +16,7 @@ public interface Candidates {
     Candidates REAL = Elector::start;
 
     /** Starts an elector. */
-    Elector start(ElectorConfig config, Surroundings around, OwnershipListener listener);
+    Elector start(ElectorConfig config, ElectorContext around, OwnershipListener listener);
 
     /** Creates the in-process store's lease table. */
     default LeaseTable table() {

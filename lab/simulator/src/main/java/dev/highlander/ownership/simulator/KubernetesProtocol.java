@@ -124,7 +124,8 @@ public class KubernetesProtocol {
     private static Step release(LeaseRequest.Release request, Observation seen) {
         LeaseObject object = seen.object;
         return object.belongsTo(request.holder(), request.epoch())
-                ? new Step.Try(object.givenBack(object.transitions(), request.successor(), request.courtesy()),
+                ? new Step.Try(
+                        object.givenBack(object.transitions(), request.successor(), request.successorGracePeriod()),
                         new LeaseAnswer.Released(true))
                 : new Step.Respond(new LeaseAnswer.Released(false));
     }

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.simulator;
 
 import dev.highlander.ownership.Elector;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.ElectorState;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.EpochRegression;
@@ -8,7 +9,6 @@ import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Ownership;
-import dev.highlander.ownership.Surroundings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +62,7 @@ final class Node {
         machine.start();
         StoreModel.Connection opened = store.connect(machine, toStore, fromStore);
         connection = opened;
-        Surroundings around = new Surroundings(opened, machine, this::raise, world.random(), this::announce,
+        ElectorContext around = new ElectorContext(opened, machine, this::raise, world.random(), this::announce,
                 new ViolationLogger(world, checker, machine.name()));
         for (Scenario.LeaseSpec leaseSpec : scenario.leaseSpecs()) {
             if (leaseSpec.candidates().contains(number)) {
@@ -172,7 +172,7 @@ final class Node {
         network.send(toTarget, target.machine(), Machine.ANY, () -> {
             if (!target.effect(ownership.lease(), ownership.holder(), ownership.epoch())) {
                 Epoch seen = target.highest(ownership.lease());
-                network.send(fromTarget, machine, sending, () -> ownership.refused(seen));
+                network.send(fromTarget, machine, sending, () -> ownership.markFenced(seen));
             }
         });
     }

@@ -140,7 +140,7 @@ public class PostgresStatements extends ServerRules<PostgresStatements.LeaseRow>
         }
         row.released = true;
         row.successor = request.successor();
-        row.until = Math.floorDiv(now, MICRO) + Math.ceilDiv(request.courtesy().toNanos(), MICRO);
+        row.until = Math.floorDiv(now, MICRO) + Math.ceilDiv(request.successorGracePeriod().toNanos(), MICRO);
         return new LeaseAnswer.Released(true);
     }
 

@@ -119,7 +119,7 @@ public class RedisScripts extends ServerRules<RedisScripts.Hash> {
         }
         hash.released = true;
         hash.successor = request.successor();
-        hash.until = millis(now) + ceiling(request.courtesy());
+        hash.until = millis(now) + ceiling(request.successorGracePeriod());
         return new LeaseAnswer.Released(true);
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.ownership.simulator;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseAnswer;
@@ -9,7 +10,6 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.raft.membership.Admission;
 import dev.highlander.ownership.raft.membership.Founding;
 import dev.highlander.ownership.raft.membership.GroupReport;
@@ -405,7 +405,7 @@ enum StoreMutant implements Candidates {
     }
 
     @Override
-    public Elector start(ElectorConfig config, Surroundings around, OwnershipListener listener) {
+    public Elector start(ElectorConfig config, ElectorContext around, OwnershipListener listener) {
         return Elector.start(config, around, listener);
     }
 

@@ -124,7 +124,7 @@ class OwnedWorkTest {
     @Test
     void pausedReplicaReschedulesInsteadOfReconciling() throws Exception {
         holding.renew().owns(List.of("a"));
-        holding.time.standStill(Holding.LEASE);
+        holding.time.pause(Holding.LEASE);
         ConfigMap object = object("a");
         call(Hook.STARTED, object);
         assertThat(reconcile(object).getScheduleDelay()).hasValue(1000L);

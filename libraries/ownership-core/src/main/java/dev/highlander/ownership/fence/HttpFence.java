@@ -89,7 +89,7 @@ public final class HttpFence implements Fence {
         Optional<StaleEpochException> refusal = response.headers().firstValue(EPOCH).flatMap(HttpFenceGate::epoch)
                 .filter(highest -> highest.isAfter(ownership.epoch()))
                 .map(highest -> new StaleEpochException(ownership.lease(), ownership.epoch(), highest));
-        refusal.ifPresent(ownership::refused);
+        refusal.ifPresent(ownership::markFenced);
         return refusal;
     }
 

@@ -239,7 +239,7 @@ public final class SessionLeaseStore implements LeaseStore {
             return store.submit(request);
         }
         return store.submit(new LeaseRequest.Release(request.lease(), hold.claim(), request.epoch(),
-                request.successor(), request.courtesy())).thenApply(answer -> {
+                request.successor(), request.successorGracePeriod())).thenApply(answer -> {
                     holds.returned(hold);
                     return answer;
                 });

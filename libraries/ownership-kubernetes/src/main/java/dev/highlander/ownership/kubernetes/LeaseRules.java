@@ -98,7 +98,7 @@ final class LeaseRules {
             return new Decision.Say(new LeaseAnswer.Released(false));
         }
         LeaseObject released = freed(seen, wall).epoch(request.epoch())
-                .successor(request.successor(), request.courtesy()).done();
+                .successor(request.successor(), request.successorGracePeriod()).done();
         return new Decision.Write(released, new LeaseAnswer.Released(true));
     }
 

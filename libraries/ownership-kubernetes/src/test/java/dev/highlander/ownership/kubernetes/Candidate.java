@@ -2,11 +2,11 @@ package dev.highlander.ownership.kubernetes;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.TimeSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +28,7 @@ final class Candidate implements OwnershipListener, AutoCloseable {
      */
     Candidate(ElectorConfig config, LeaseStore store, TimeSource time, List<Candidate> all) {
         this.all = all;
-        this.elector = Elector.start(config, Surroundings.of(store, time), this);
+        this.elector = Elector.start(config, ElectorContext.of(store, time), this);
         all.add(this);
     }
 

@@ -53,7 +53,7 @@ class ClientGoTest {
         assertThat(spec.getAcquireTime().toInstant()).isEqualTo(now);
         assertThat(spec.getRenewTime().toInstant()).isEqualTo(now);
 
-        time.pass(Duration.ofSeconds(5));
+        time.advance(Duration.ofSeconds(5));
         call(store.renew(lease, HolderId.parse(OURS), new Epoch(1), TTL));
         LeaseSpec renewed = world.object(lease).getSpec();
         assertThat(renewed.getAcquireTime().toInstant()).isEqualTo(now);
@@ -66,7 +66,7 @@ class ClientGoTest {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         for (int i = 0; i < 10; i++) {
             assertThat(go.tryAcquireOrRenew()).isFalse();
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             assertThat(call(store.renew(lease, HolderId.parse(OURS), new Epoch(epoch), TTL)))
                     .isEqualTo(new LeaseAnswer.Renewed());
         }
@@ -77,9 +77,9 @@ class ClientGoTest {
     void clientGoTakesOverOurExpiredLease() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         assertThat(go.tryAcquireOrRenew()).isFalse();
-        time.pass(TTL.minusMillis(1));
+        time.advance(TTL.minusMillis(1));
         assertThat(go.tryAcquireOrRenew()).isFalse();
-        time.pass(Duration.ofMillis(1));
+        time.advance(Duration.ofMillis(1));
         assertThat(go.tryAcquireOrRenew()).isTrue();
 
         assertThat(call(store.renew(lease, HolderId.parse(OURS), new Epoch(epoch), TTL)))
@@ -95,7 +95,7 @@ class ClientGoTest {
         for (int i = 0; i < 10; i++) {
             assertThat(held(acquire(store, lease, OURS, Duration.ofSeconds(1))).lease().holder())
                     .isEqualTo(HolderId.of("manager-0_9f2c", "foreign"));
-            time.pass(Duration.ofSeconds(10));
+            time.advance(Duration.ofSeconds(10));
             assertThat(go.tryAcquireOrRenew()).isTrue();
         }
     }
@@ -104,9 +104,9 @@ class ClientGoTest {
     void takesOverExpiredLeaseOfClientGo() {
         assertThat(go.tryAcquireOrRenew()).isTrue();
         assertThat(held(acquire(store, lease, OURS, TTL)).lease().remaining()).isEqualTo(TTL);
-        time.pass(TTL.minusMillis(1));
+        time.advance(TTL.minusMillis(1));
         held(acquire(store, lease, OURS, TTL));
-        time.pass(Duration.ofMillis(1));
+        time.advance(Duration.ofMillis(1));
 
         assertThat(granted(acquire(store, lease, OURS, TTL))).isEqualTo(2);
         assertThat(go.tryAcquireOrRenew()).isFalse();
@@ -172,9 +172,9 @@ class ClientGoTest {
         assertThat(world.object(lease).getSpec().getLeaseDurationSeconds()).isEqualTo(5);
         assertThat(call(store.read(lease)).remaining()).isEqualTo(exact);
         assertThat(go.tryAcquireOrRenew()).isFalse();
-        time.pass(exact);
+        time.advance(exact);
         assertThat(go.tryAcquireOrRenew()).isFalse();
-        time.pass(Duration.ofMillis(800));
+        time.advance(Duration.ofMillis(800));
         assertThat(go.tryAcquireOrRenew()).isTrue();
     }
 
@@ -183,10 +183,10 @@ class ClientGoTest {
         Duration ttl = Duration.ofMillis(500);
         long epoch = granted(acquire(store, lease, OURS, ttl));
         for (int i = 0; i < 60; i++) {
-            time.pass(Duration.ofMillis(166));
+            time.advance(Duration.ofMillis(166));
             assertThat(call(store.renew(lease, HolderId.parse(OURS), new Epoch(epoch), ttl)))
                     .isEqualTo(new LeaseAnswer.Renewed());
-            time.pass(Duration.ofMillis(100));
+            time.advance(Duration.ofMillis(100));
             assertThat(go.tryAcquireOrRenew()).isFalse();
         }
     }
@@ -195,7 +195,7 @@ class ClientGoTest {
     void clientGoSeesRenewalsWhenOurWallClockStopsOrGoesBack() {
         long epoch = granted(acquire(store, lease, OURS, TTL));
         for (int i = 0; i < 12; i++) {
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             // It stands still, and once goes back by hours.
             time.stepWallClock(i == 6 ? Duration.ofHours(-3) : Duration.ofSeconds(-5));
             assertThat(call(store.renew(lease, HolderId.parse(OURS), new Epoch(epoch), TTL)))
@@ -216,7 +216,7 @@ class ClientGoTest {
         yesterday.release();
         long epoch = granted(acquire(tomorrow, lease, OURS, TTL));
         for (int i = 0; i < 5; i++) {
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             assertThat(yesterday.tryAcquireOrRenew()).isFalse();
             held(acquire(store, lease, "node-b#1", TTL));
             call(tomorrow.renew(lease, HolderId.parse(OURS), new Epoch(epoch), TTL));
@@ -225,7 +225,7 @@ class ClientGoTest {
                 .isBetween(Duration.ofHours(29), Duration.ofHours(31));
         // And the other way round: renewed thirty hours from now, and yet expired after a time to live.
         held(acquire(store, lease, "node-b#1", TTL));
-        time.pass(TTL);
+        time.advance(TTL);
         assertThat(granted(acquire(store, lease, "node-b#1", TTL))).isEqualTo(epoch + 1);
         assertThat(world.object(lease).getSpec().getAcquireTime().withZoneSameInstant(ZoneOffset.UTC).toInstant())
                 .isEqualTo(time.clock().instant());

@@ -90,7 +90,7 @@ class ElectorsTest {
                     if (condition.call()) {
                         return true;
                     }
-                    time.pass(Duration.ofMillis(20));
+                    time.advance(Duration.ofMillis(20));
                     return false;
                 });
     }

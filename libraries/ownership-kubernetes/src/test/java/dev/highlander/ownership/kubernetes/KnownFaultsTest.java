@@ -229,7 +229,7 @@ class KnownFaultsTest {
                     if (condition.call()) {
                         return true;
                     }
-                    time.pass(step);
+                    time.advance(step);
                     return false;
                 });
     }

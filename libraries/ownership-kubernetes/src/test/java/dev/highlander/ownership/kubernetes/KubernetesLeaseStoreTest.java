@@ -19,7 +19,7 @@ class KubernetesLeaseStoreTest extends LeaseStoreContract {
 
     @Override
     protected void pass(Duration duration) {
-        time.pass(duration);
+        time.advance(duration);
     }
 
     @AfterEach

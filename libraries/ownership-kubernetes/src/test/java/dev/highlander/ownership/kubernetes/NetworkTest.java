@@ -121,9 +121,9 @@ class NetworkTest {
             long epoch = granted(acquire(other, lease, "bob#1", TTL));
             for (int i = 0; i < 20; i++) {
                 call(other.renew(lease, HolderId.of("bob", "1"), new Epoch(epoch), TTL));
-                time.pass(Duration.ofSeconds(1));
+                time.advance(Duration.ofSeconds(1));
             }
-            world.cluster.forgetHistory();
+            world.cluster.compact();
             network.heal();
             int before = woken.get();
             await().atMost(Duration.ofSeconds(30)).until(() -> woken.get() > before);

@@ -33,7 +33,7 @@ class SessionsTest extends LeaseStoreContract {
 
     @Override
     protected void pass(Duration duration) {
-        time.pass(duration);
+        time.advance(duration);
     }
 
     @AfterEach
@@ -48,7 +48,7 @@ class SessionsTest extends LeaseStoreContract {
             granted(acquire(store, LeaseName.of("lease-" + i), "ann#1", ttl()));
         }
         int before = gate.count("PUT");
-        time.pass(ttl().dividedBy(3));
+        time.advance(ttl().dividedBy(3));
         assertThat(call(store.renew(LeaseName.of("lease-0"), ann, new Epoch(1), ttl())))
                 .isEqualTo(new LeaseAnswer.Renewed());
         assertThat(gate.count("PUT")).isEqualTo(before + 1);
@@ -61,10 +61,10 @@ class SessionsTest extends LeaseStoreContract {
         LeaseStore other = process("pod-b");
         LeaseName lease = LeaseName.of("orders");
         granted(acquire(store, lease, "ann#1", ttl()));
-        time.pass(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
         assertThat(held(acquire(other, lease, "bob#1", ttl())).lease().remaining()).isEqualTo(ttl());
 
-        time.pass(ttl());
+        time.advance(ttl());
         assertThat(granted(acquire(other, lease, "bob#1", ttl()))).isEqualTo(2);
         assertThat(call(store.renew(lease, HolderId.of("ann", "1"), new Epoch(1), ttl())))
                 .isInstanceOf(LeaseAnswer.Lost.class);

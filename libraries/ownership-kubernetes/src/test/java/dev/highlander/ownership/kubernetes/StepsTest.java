@@ -69,7 +69,7 @@ class StepsTest {
         granted(acquire(store, lease, "ann#1", TTL));
         Sightings sightings = new Sightings(time, _ -> {});
         Sightings.Sighting latest = sightings.note(Objects.requireNonNull(store.known(lease)));
-        time.pass(TTL);
+        time.advance(TTL);
 
         assertThat(sightings.note(snapshot)).as("from a watch that lags").isEqualTo(latest);
         assertThat(sightings.noteRead(snapshot, null)).as("from a read that was overtaken").isEqualTo(latest);
@@ -83,16 +83,16 @@ class StepsTest {
         ManualTime elsewhere = new ManualTime();
         KubernetesLeaseStore other = world.store(world.cluster.client(), elsewhere, time.clock());
         granted(acquire(store, lease, "ann#1", TTL));
-        time.pass(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
         // The other looks ten seconds later, and has to wait a whole time to live by its own clock.
         assertThat(held(acquire(other, lease, "bob#1", TTL)).lease().remaining()).isEqualTo(TTL);
         assertThat(held(acquire(store, lease, "cid#1", TTL)).lease().remaining()).isEqualTo(Duration.ofSeconds(5));
 
-        time.pass(Duration.ofSeconds(5));
+        time.advance(Duration.ofSeconds(5));
         assertThat(call(store.read(lease)).isFree()).isTrue();
-        elsewhere.pass(TTL.minusNanos(1));
+        elsewhere.advance(TTL.minusNanos(1));
         assertThat(held(acquire(other, lease, "bob#1", TTL)).lease().remaining()).isEqualTo(Duration.ofNanos(1));
-        elsewhere.pass(Duration.ofNanos(1));
+        elsewhere.advance(Duration.ofNanos(1));
         assertThat(granted(acquire(other, lease, "bob#1", TTL))).isEqualTo(2);
     }
 
@@ -101,9 +101,9 @@ class StepsTest {
         KubernetesLeaseStore holders = world.store(world.cluster.client(), time, time.clock());
         long epoch = granted(acquire(holders, lease, "ann#1", TTL));
         held(acquire(store, lease, "bob#1", TTL));
-        time.pass(TTL.minusSeconds(1));
+        time.advance(TTL.minusSeconds(1));
         call(holders.renew(lease, ann, new Epoch(epoch), TTL));
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         // By what it knows the lease has expired; its write fails, it reads anew and counts anew.
         assertThat(held(acquire(store, lease, "bob#1", TTL)).lease().remaining()).isEqualTo(TTL);
         assertThat(gate.count("PUT")).isEqualTo(1);
@@ -113,7 +113,7 @@ class StepsTest {
     void touchingTheObjectDoesNotKeepADeadHoldersLeaseAlive() {
         granted(acquire(store, lease, "ann#1", TTL));
         for (int i = 0; i < 15; i++) {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             label("touched", "t" + i);
             call(store.read(lease));
         }
@@ -124,11 +124,11 @@ class StepsTest {
     @Test
     void recreatedLeaseIsObservedFromTheStart() {
         granted(acquire(store, lease, "ann#1", TTL));
-        time.pass(TTL.minusSeconds(1));
+        time.advance(TTL.minusSeconds(1));
         world.delete(lease);
         KubernetesLeaseStore other = world.store(world.cluster.client(), time, time.clock());
         granted(acquire(other, lease, "bob#1", TTL));
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(held(acquire(store, lease, "cid#1", TTL)).lease().holder()).isEqualTo(HolderId.of("bob", "1"));
     }
 
@@ -141,7 +141,7 @@ class StepsTest {
         Lease seen = held(acquire(store, bare, "ann#1", TTL)).lease();
         assertThat(seen.holder()).isEqualTo(HolderId.of("who_knows", "foreign"));
         assertThat(seen.remaining()).isEqualTo(Duration.ofSeconds(15));
-        time.pass(Duration.ofSeconds(15));
+        time.advance(Duration.ofSeconds(15));
         assertThat(granted(acquire(store, bare, "ann#1", TTL))).isEqualTo(2);
     }
 

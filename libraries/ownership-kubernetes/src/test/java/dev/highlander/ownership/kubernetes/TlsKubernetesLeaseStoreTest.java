@@ -29,7 +29,7 @@ class TlsKubernetesLeaseStoreTest extends LeaseStoreContract {
 
     @Override
     protected void pass(Duration duration) {
-        time.pass(duration);
+        time.advance(duration);
     }
 
     @AfterEach

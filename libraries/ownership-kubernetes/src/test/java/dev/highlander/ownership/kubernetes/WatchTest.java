@@ -45,17 +45,17 @@ class WatchTest {
         long epoch = granted(acquire(other, lease, "ann#1", TTL));
         try (LeaseStore.Subscription _ = store.changes(List.of(lease), woken::add)) {
             await().until(() -> gate.count("WATCH") == 1);
-            time.pass(Duration.ofSeconds(10));
+            time.advance(Duration.ofSeconds(10));
             call(other.renew(lease, HolderId.of("ann", "1"), new Epoch(epoch), TTL));
             // Seen when it happened, not when somebody asks: five seconds later ten are left.
             await().until(() -> {
                 LeaseObject known = store.known(lease);
                 return known != null && "2026-01-01T12:00:10.000000Z".equals(known.renewTime());
             });
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             assertThat(held(acquire(store, lease, "bob#1", TTL)).lease().remaining())
                     .isEqualTo(Duration.ofSeconds(10));
-            time.pass(Duration.ofSeconds(10));
+            time.advance(Duration.ofSeconds(10));
             int before = gate.steps();
             assertThat(granted(acquire(store, lease, "bob#1", TTL))).isEqualTo(epoch + 1);
             assertThat(gate.steps() - before).isEqualTo(1);

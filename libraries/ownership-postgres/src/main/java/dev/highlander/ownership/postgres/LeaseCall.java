@@ -156,7 +156,7 @@ final class LeaseCall {
                     kinds[i] = "release";
                     holder = release.holder();
                     epochs[i] = release.epoch().value();
-                    micros[i] = micros(release.courtesy());
+                    micros[i] = micros(release.successorGracePeriod());
                     successors[i] = release.successor();
                 }
                 case LeaseRequest.Read ignored -> kinds[i] = "read";

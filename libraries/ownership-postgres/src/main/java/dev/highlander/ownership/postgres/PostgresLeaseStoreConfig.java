@@ -251,17 +251,6 @@ public final class PostgresLeaseStoreConfig {
         }
 
         /**
-         * This method has been renamed.
-         *
-         * @deprecated use {@link #responseTimeout}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder answerTimeout(Duration value) {
-            return responseTimeout(value);
-        }
-
-        /**
          * Sets how long making a connection to one host may take: 1 s to 1 min, in whole seconds. By default it is 3 s,
          * and 4 s for the first login.
          */
@@ -352,7 +341,7 @@ public final class PostgresLeaseStoreConfig {
             within("connections", connections, 1, 64);
             within("watchedSessions", watchedSessions, 0, 64);
             within("queueLimit", queueLimit, 1, 10_000_000);
-            within("answerTimeout", answerTimeout, Duration.ofMillis(50), Duration.ofMinutes(1));
+            within("responseTimeout", answerTimeout, Duration.ofMillis(50), Duration.ofMinutes(1));
             within("connectTimeout", connectTimeout, Duration.ofSeconds(1), Duration.ofMinutes(1));
             within("heartbeat", heartbeat, Duration.ofMillis(100), Duration.ofMinutes(10));
             within("pollInterval", pollInterval, Duration.ofMillis(10), Duration.ofMinutes(1));

@@ -10,9 +10,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
-import dev.highlander.ownership.Ownerships;
 import dev.highlander.ownership.internal.BorrowedConnection;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -38,7 +38,7 @@ class DataSourceTest {
     @Test
     void leasesAreCommittedAndExcludeAStoreWithItsOwnConnections() {
         try (PostgresLeaseStore borrowing = open(pool);
-                PostgresLeaseStore own = server.open(database, config -> config.answerTimeout(ofSeconds(20)))) {
+                PostgresLeaseStore own = server.open(database, config -> config.responseTimeout(ofSeconds(20)))) {
             assertThat(Server.call(borrowing.acquire(LEASE, ANN, ofMinutes(1))))
                     .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
             assertThat(Server.call(own.acquire(LEASE, HolderId.of("bob", "1"), ofMinutes(1))))
@@ -74,7 +74,7 @@ class DataSourceTest {
 
     @Test
     void aWaitingCandidateFindsAReleaseLongBeforeTheLeaseWouldExpire() throws Exception {
-        try (Ownerships ann = ownerships("ann"); Ownerships bob = ownerships("bob")) {
+        try (LeaseManager ann = ownerships("ann"); LeaseManager bob = ownerships("bob")) {
             ann.take("task");
             assertThat(bob.take("task", ofSeconds(0))).isEmpty();
             await().until(() -> bob.status().firstEntry().getValue().owner() != null);
@@ -134,11 +134,11 @@ class DataSourceTest {
     }
 
     private static PostgresLeaseStore open(HikariDataSource source) {
-        return PostgresLeaseStore.open(PostgresLeaseStoreConfig.using(source).answerTimeout(ofSeconds(20)).build(),
+        return PostgresLeaseStore.open(PostgresLeaseStoreConfig.using(source).responseTimeout(ofSeconds(20)).build(),
                 Server.TIME);
     }
 
-    private Ownerships ownerships(String holder) {
-        return Ownerships.over(open(pool), Server.TIME).as(holder).with(config -> config.ttl(ofMinutes(10))).open();
+    private LeaseManager ownerships(String holder) {
+        return LeaseManager.over(open(pool), Server.TIME).as(holder).with(config -> config.ttl(ofMinutes(10))).open();
     }
 }

@@ -2,7 +2,7 @@ package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
-import dev.highlander.ownership.Surroundings;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.BufferedReader;
@@ -71,7 +71,7 @@ final class HolderProcess implements AutoCloseable {
                         time);
         Elector elector = Elector.runWhileOwner(
                 ElectorConfig.builder(arguments[1], "process").ttl(Duration.parse(arguments[2])).build(),
-                Surroundings.of(store, time), ownership -> {
+                ElectorContext.of(store, time), ownership -> {
                     System.out.println("owner " + ownership.epoch());
                     new CountDownLatch(1).await();
                 });

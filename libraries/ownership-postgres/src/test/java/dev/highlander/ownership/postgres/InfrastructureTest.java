@@ -40,7 +40,7 @@ class InfrastructureTest {
     @Test
     void aGrantWhoseWaitForTheStandbyIsCancelledIsNoGrant() {
         server.execute(database, "alter database " + database + " set client_min_messages = error");
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(LONG))) {
+        try (PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(LONG))) {
             Server.call(store.read(LEASE));
             try (AbsentStandby standby = new AbsentStandby(server)) {
                 CompletionStage<LeaseAnswer> answer = store.acquire(LEASE, ANN, TTL);
@@ -54,7 +54,8 @@ class InfrastructureTest {
 
     @Test
     void backendsDoNotPileUpWhileTheStandbyIsAway() {
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(Duration.ofMillis(400)))) {
+        try (PostgresLeaseStore store = server.open(database,
+                config -> config.responseTimeout(Duration.ofMillis(400)))) {
             assertGrantsSoon(store);
             try (AbsentStandby standby = new AbsentStandby(server)) {
                 for (int i = 0; i < 10; i++) {
@@ -77,7 +78,7 @@ class InfrastructureTest {
         try (TcpProxy proxy = new TcpProxy(server.port());
                 PostgresLeaseStore store = PostgresLeaseStore.open(PostgresLeaseStoreConfig
                         .builder("postgres://postgres@127.0.0.1:" + proxy.port() + "/" + database)
-                        .answerTimeout(Duration.ofMillis(500)).heartbeat(Duration.ofMillis(200)).build(),
+                        .responseTimeout(Duration.ofMillis(500)).heartbeat(Duration.ofMillis(200)).build(),
                         Server.TIME)) {
             assertGrantsSoon(store);
             AtomicInteger wakeUps = new AtomicInteger();
@@ -96,7 +97,7 @@ class InfrastructureTest {
         try (PgBouncer pooler = new PgBouncer(server, folder);
                 PostgresLeaseStore store = PostgresLeaseStore.open(PostgresLeaseStoreConfig
                         .builder("postgres://postgres@127.0.0.1:" + pooler.port() + "/" + database + "?search_path=own")
-                        .answerTimeout(LONG).build(), Server.TIME)) {
+                        .responseTimeout(LONG).build(), Server.TIME)) {
             for (int i = 0; i < 20; i++) {
                 assertThat(Server.call(store.acquire(LEASE, ANN, TTL)))
                         .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));

@@ -101,7 +101,7 @@ class LostTablesTest {
         source.setUrl(server.jdbcUrl(database));
         PostgresLeaseStore store = PostgresLeaseStore.open(
                 PostgresLeaseStoreConfig.using(source).restartWait(restartWait)
-                        .pollInterval(Duration.ofMinutes(1)).answerTimeout(Duration.ofSeconds(20)).build(),
+                        .pollInterval(Duration.ofMinutes(1)).responseTimeout(Duration.ofSeconds(20)).build(),
                 Server.TIME);
         await().pollInterval(Duration.ofMillis(10)).until(store::isConnected);
         return store;

@@ -29,7 +29,7 @@ class ManyLeasesTest {
     @Test
     void tenThousandLeasesInOneBatch() {
         List<LeaseName> names = IntStream.range(0, 10_000).mapToObj(i -> LeaseName.of("shard/" + i)).toList();
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(30)))) {
+        try (PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(ofSeconds(30)))) {
             assertThat(Server.call(store.submit(all(names, name -> new LeaseRequest.Acquire(name, ANN, TTL)))))
                     .hasSize(10_000).containsOnly(new LeaseAnswer.Granted(new Epoch(1)));
             List<LeaseRequest> renewals = all(names, name -> new LeaseRequest.Renew(name, ANN, new Epoch(1), TTL));
@@ -49,9 +49,9 @@ class ManyLeasesTest {
                 IntStream.range(0, 200).mapToObj(i -> LeaseName.of("meet/" + i)).toList());
         Random random = new Random(7);
         try (PostgresLeaseStore one = server.open(database,
-                config -> config.connections(4).answerTimeout(ofSeconds(30)));
+                config -> config.connections(4).responseTimeout(ofSeconds(30)));
                 PostgresLeaseStore two = server.open(database,
-                        config -> config.connections(4).answerTimeout(ofSeconds(30)))) {
+                        config -> config.connections(4).responseTimeout(ofSeconds(30)))) {
             List<CompletionStage<List<LeaseAnswer>>> answers = new ArrayList<>();
             for (int round = 0; round < 20; round++) {
                 for (PostgresLeaseStore store : List.of(one, two)) {

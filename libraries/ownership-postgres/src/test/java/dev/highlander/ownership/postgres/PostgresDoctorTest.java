@@ -20,7 +20,7 @@ class PostgresDoctorTest {
 
     private Map<String, Finding> examine(String url) {
         return PostgresDoctor
-                .examine(PostgresLeaseStoreConfig.builder(url).answerTimeout(Duration.ofMinutes(1)).build())
+                .examine(PostgresLeaseStoreConfig.builder(url).responseTimeout(Duration.ofMinutes(1)).build())
                 .stream().collect(Collectors.toMap(Finding::check, finding -> finding));
     }
 
@@ -50,7 +50,8 @@ class PostgresDoctorTest {
         String url = server.url(database).replace("postgres@", "patient@");
         assertThat(examine(url, "rights").remedy()).startsWith("grant usage, create on schema \"public\" to patient");
 
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(Duration.ofMinutes(1)))) {
+        try (PostgresLeaseStore store = server.open(database,
+                config -> config.responseTimeout(Duration.ofMinutes(1)))) {
             Server.call(store.read(LeaseName.of("a")));
         }
         server.execute(database, examine(url, "rights").remedy());

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.ElectorState;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.EpochRegression;
@@ -14,7 +15,6 @@ import dev.highlander.ownership.LocalFence;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,7 +85,7 @@ class PostgresElectorTest {
 
     private Elector elector(PostgresLeaseStore store, String name, Duration ttl) {
         return Elector.start(ElectorConfig.builder(LEASE.value(), name).ttl(ttl).build(),
-                Surroundings.of(store, Server.TIME).withFence(fence), new OwnershipListener() {
+                ElectorContext.of(store, Server.TIME).withFence(fence), new OwnershipListener() {
                     @Override
                     public void gained(Ownership ownership) {
                         told.add(name + " gained " + ownership.epoch());

@@ -70,7 +70,8 @@ class PostgresLeaseStoreConfigTest {
     void rejectsSettingsOutOfRange() {
         refuses("schema: 'Public\"; drop'", config -> config.schema("Public\"; drop"));
         refuses("connections: 0, expected 1 to 64", config -> config.connections(0));
-        refuses("answerTimeout: 10ms, expected 50ms to 60000ms", config -> config.answerTimeout(Duration.ofMillis(10)));
+        refuses("responseTimeout: 10ms, expected 50ms to 60000ms",
+                config -> config.responseTimeout(Duration.ofMillis(10)));
         refuses("connectTimeout: 0ms", config -> config.connectTimeout(Duration.ZERO));
         refuses("heartbeat: 0ms", config -> config.heartbeat(Duration.ZERO));
         refuses("sessionGrace: -1ms", config -> config.sessionGrace(Duration.ofMillis(-1)));

@@ -37,7 +37,7 @@ class SchemaTest {
         List<PostgresLeaseStore> stores = new ArrayList<>();
         List<CompletionStage<LeaseAnswer>> answers = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(20)));
+            PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(ofSeconds(20)));
             stores.add(store);
             answers.add(store.acquire(LEASE, HolderId.of("asker-" + i, "1"), ofSeconds(90)));
         }
@@ -111,7 +111,7 @@ class SchemaTest {
     @Test
     void migrationsCompleteTablesThatHaveNoHistoryAndKeepTheirLeases() throws IOException {
         server.execute(database, Files.readString(SCRIPT));
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(20)))) {
+        try (PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(ofSeconds(20)))) {
             Server.call(store.acquire(LEASE, ANN, ofSeconds(90)));
             server.execute(database, "drop function highlander_lease_steps_1");
 
@@ -143,7 +143,7 @@ class SchemaTest {
 
     @Test
     void flywayAcceptsOurHistoryAndHasNothingToDo() {
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(20)))) {
+        try (PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(ofSeconds(20)))) {
             Server.call(store.read(LEASE));
         }
 
@@ -156,7 +156,7 @@ class SchemaTest {
         server.execute(database, "create table orders (id int)");
         Flyway.configure().configuration(flyway(database).getConfiguration()).target("2").load().migrate();
 
-        try (PostgresLeaseStore store = server.open(database, config -> config.answerTimeout(ofSeconds(20)))) {
+        try (PostgresLeaseStore store = server.open(database, config -> config.responseTimeout(ofSeconds(20)))) {
             assertThat(Server.call(store.acquire(LEASE, ANN, ofSeconds(90)))).isInstanceOf(LeaseAnswer.Granted.class);
         }
 

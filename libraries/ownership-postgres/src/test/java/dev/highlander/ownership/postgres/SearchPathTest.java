@@ -22,7 +22,7 @@ class SearchPathTest {
     private LeaseAnswer acquire(String holder, String settings) {
         PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig
                 .builder("host=127.0.0.1 port=" + server.port() + " dbname=" + database + " " + settings)
-                .sessionWatch(false).answerTimeout(Duration.ofSeconds(30)).build();
+                .sessionWatch(false).responseTimeout(Duration.ofSeconds(30)).build();
         try (PostgresLeaseStore store = PostgresLeaseStore.open(config, Server.TIME)) {
             return Server.call(store.acquire(LEASE, HolderId.of(holder, "1"), Duration.ofMinutes(10)));
         }

@@ -86,7 +86,7 @@ class TlsTest {
 
     private static PostgresDoctor.Finding connect(String more) {
         return PostgresDoctor.examine(PostgresLeaseStoreConfig.builder(settings(more))
-                .answerTimeout(Duration.ofMinutes(1)).build()).getFirst();
+                .responseTimeout(Duration.ofMinutes(1)).build()).getFirst();
     }
 
     private static void assertConnects(String more) {
@@ -139,7 +139,7 @@ class TlsTest {
     @Test
     void aStoreWorksOverAUnixSocket() {
         PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(settings("user=postgres host=" + folder))
-                .sessionWatch(true).answerTimeout(Duration.ofSeconds(20)).build();
+                .sessionWatch(true).responseTimeout(Duration.ofSeconds(20)).build();
         try (PostgresLeaseStore store = PostgresLeaseStore.open(config, Server.TIME)) {
             assertThat(Server.call(store.acquire(LeaseName.of("a"), HolderId.of("ann", "1"), Duration.ofMinutes(1))))
                     .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));

@@ -68,7 +68,7 @@ class TroubleTest {
     @Test
     void callsNeverBlockAndFullQueueRejectsThem() throws SQLException {
         try (PostgresLeaseStore store = server.open(database,
-                config -> config.connections(1).queueLimit(10).answerTimeout(ofSeconds(60)));
+                config -> config.connections(1).queueLimit(10).responseTimeout(ofSeconds(60)));
                 Connection blocking = server.connect(database);
                 Statement statement = blocking.createStatement()) {
             Duration ttl = Duration.ofMinutes(10);

@@ -96,14 +96,6 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /**
-     * This record has been renamed.
-     *
-     * @deprecated use {@link MemberStatus}
-     */
-    @Deprecated(since = "0.3.0")
-    public record Answer(String id, String address, @Nullable RaftStatus status, GroupReport report) {}
-
-    /**
      * One member's own view of the group.
      *
      * @param status null if the member did not respond, or is not in the group
@@ -112,33 +104,21 @@ public final class RaftAdmin implements AutoCloseable {
 
     /** Queries the known members, and those that they name, in parallel. The result is sorted by id. */
     public List<MemberStatus> status() throws InterruptedException {
-        return ask().stream().map(each -> new MemberStatus(each.id(), each.address(), each.status(), each.report()))
-                .toList();
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #status}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public List<Answer> ask() throws InterruptedException {
         Map<String, RaftPeer> peers = new LinkedHashMap<>();
         known.forEach(member -> peers.put(member.id(), RatisSettings.peer(member)));
-        Map<String, Answer> answers = new TreeMap<>(ask(peers.values()));
+        Map<String, MemberStatus> answers = new TreeMap<>(ask(peers.values()));
         Map<String, RaftPeer> told = new LinkedHashMap<>();
-        for (Answer answer : answers.values()) {
+        for (MemberStatus answer : answers.values()) {
             if (answer.status() != null) {
                 answer.status().members().forEach(member -> told.put(member.id(),
                         RaftPeer.newBuilder().setId(member.id()).setAddress(member.address()).build()));
             }
         }
         for (RaftPeer listed : told.values()) {
-            Answer first = answers.get(listed.getId().toString());
+            MemberStatus first = answers.get(listed.getId().toString());
             if (first != null && first.report() instanceof GroupReport.Unknown
                     && !first.address().equals(listed.getAddress())) {
-                Answer second = askAtOtherAddress(listed);
+                MemberStatus second = askAtOtherAddress(listed);
                 answers.put(first.id(), second.status() == null ? first : second);
             }
         }
@@ -172,7 +152,7 @@ public final class RaftAdmin implements AutoCloseable {
         if (current.peer(peer.getId().toString()).getAddress().equals(peer.getAddress())) {
             return current;
         }
-        Answer there = askAtOtherAddress(peer);
+        MemberStatus there = askAtOtherAddress(peer);
         if (there.status() == null) {
             throw new IOException("at the new address, " + told(there));
         }
@@ -309,12 +289,12 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    private Map<String, Answer> ask(Collection<RaftPeer> peers) throws InterruptedException {
-        Map<String, Answer> answers = new TreeMap<>();
+    private Map<String, MemberStatus> ask(Collection<RaftPeer> peers) throws InterruptedException {
+        Map<String, MemberStatus> answers = new TreeMap<>();
         List<Thread> threads = new ArrayList<>();
         for (RaftPeer peer : peers) {
             threads.add(Thread.ofVirtual().name("raft-ask-" + peer.getId()).start(() -> {
-                Answer answer = ask(Objects.requireNonNull(statusClient, "no seed members"), peer);
+                MemberStatus answer = ask(Objects.requireNonNull(statusClient, "no seed members"), peer);
                 synchronized (answers) {
                     answers.put(answer.id(), answer);
                 }
@@ -329,7 +309,7 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     /** Queries a member with a new client, because a Ratis client keeps the first address that it learns. */
-    private Answer askAtOtherAddress(RaftPeer peer) {
+    private MemberStatus askAtOtherAddress(RaftPeer peer) {
         RaftClient client = clientAt(List.of(peer), null, RetryPolicies.noRetry());
         try {
             return ask(client, peer);
@@ -338,13 +318,13 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    private Answer ask(RaftClient client, RaftPeer peer) {
+    private MemberStatus ask(RaftClient client, RaftPeer peer) {
         String name = peer.getId().toString();
         try {
             client.getClientRpc().addRaftPeers(List.of(peer));
             GroupInfo info = GroupInfo.of(client.getGroupManagementApi(peer.getId()).info(id));
             reached.put(peer.getId(), peer);
-            return new Answer(name, peer.getAddress(), info.status(group, name), info.report(name));
+            return new MemberStatus(name, peer.getAddress(), info.status(group, name), info.report(name));
         } catch (StatusRuntimeException e) {
             // This is the only request for which Ratis does not wrap gRPC's exception.
             return failed(peer, GrpcUtil.unwrapException(e));
@@ -353,11 +333,11 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    private static Answer failed(RaftPeer peer, IOException failure) {
+    private static MemberStatus failed(RaftPeer peer, IOException failure) {
         GroupReport report = failure instanceof GroupMismatchException
                 ? new GroupReport.None()
                 : new GroupReport.Unknown(reason(failure));
-        return new Answer(peer.getId().toString(), peer.getAddress(), null, report);
+        return new MemberStatus(peer.getId().toString(), peer.getAddress(), null, report);
     }
 
     /** Returns the message of the root cause, such as "Connection refused". */
@@ -428,8 +408,8 @@ public final class RaftAdmin implements AutoCloseable {
     /** Returns the leader's status. Retries for a while, since an election may be in progress. */
     private RaftStatus leaderStatus() throws InterruptedException {
         for (int i = 1;; i++) {
-            List<Answer> answers = ask();
-            Optional<RaftStatus> leading = answers.stream().map(Answer::status).flatMap(Stream::ofNullable)
+            List<MemberStatus> answers = status();
+            Optional<RaftStatus> leading = answers.stream().map(MemberStatus::status).flatMap(Stream::ofNullable)
                     .filter(status -> status.role() == RaftStatus.Role.LEADER)
                     .max(Comparator.comparingLong(RaftStatus::term));
             if (leading.isPresent()) {
@@ -443,7 +423,7 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    private static String told(Answer answer) {
+    private static String told(MemberStatus answer) {
         return answer.id() + switch (answer.report()) {
             case GroupReport.Unknown(String reason) -> " does not answer: " + reason;
             case GroupReport.None ignored -> " has no log of this group";

@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param tls the mTLS files; null for plain text, which requires {@link Builder#insecure}
  * @param electionMin the shortest election timeout
  * @param electionMax the longest election timeout; both back off while elections fail, this one to 5 s
- * @param patience see {@link #requestTimeout}
+ * @param requestTimeout how long a response is awaited before the request fails
  * @param leaseTtl the TTL of the leader's lease; longer than an election, so that a re-elected leader stays the owner
  * @param removalGrace how long a member must be unreachable and missing from a watched discovery before it is removed
  */
 public record RaftConfig(RaftMember self, @Nullable String bind, Discovery discovery, List<String> groups,
-        @Nullable Path dataDir, @Nullable TlsFiles tls, Duration electionMin, Duration electionMax, Duration patience,
+        @Nullable Path dataDir, @Nullable TlsFiles tls, Duration electionMin, Duration electionMax,
+        Duration requestTimeout,
         Duration leaseTtl, Duration removalGrace) {
     /** The shortest allowed election timeout. With a shorter one, a GC pause would trigger an election. */
     static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
@@ -52,22 +53,6 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
                     + electionMax.toMillis() + " ms: expected from " + SHORTEST_ELECTION.toMillis()
                     + " ms up, and the longest above the shortest");
         }
-    }
-
-    /** Returns how long a response is awaited before the request fails. */
-    public Duration requestTimeout() {
-        return patience;
-    }
-
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #requestTimeout}
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Duration patience() {
-        return patience;
     }
 
     /** Returns this node's id. */
@@ -199,17 +184,6 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         public Builder requestTimeout(Duration longest) {
             requestTimeout = longest;
             return this;
-        }
-
-        /**
-         * This method has been renamed.
-         *
-         * @deprecated use {@link #requestTimeout}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder patience(Duration longest) {
-            return requestTimeout(longest);
         }
 
         /**

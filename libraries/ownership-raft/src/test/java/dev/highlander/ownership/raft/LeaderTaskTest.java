@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.InProcessLeaseStore;
 import dev.highlander.ownership.OwnedTask;
 import dev.highlander.ownership.StaleEpochException;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.ManualTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
@@ -158,7 +158,7 @@ class LeaderTaskTest {
             return CompletableFuture.failedFuture(new RaftException("no member is available to take over"));
         });
         Elector started = Elector.start(ElectorConfig.builder("leader", "a").ttl(TTL).build(),
-                Surroundings.of(store, time), runner);
+                ElectorContext.of(store, time), runner);
         elector = started;
         await("leadership").atMost(BOUND).until(() -> {
             time.pass(Duration.ofMillis(10));

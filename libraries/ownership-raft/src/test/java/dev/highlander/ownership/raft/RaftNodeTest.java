@@ -271,7 +271,7 @@ class RaftNodeTest {
             get(group.leader().map().put("key", "while it was away"));
 
             for (TlsFiles files : List.of(foreignFiles, old)) {
-                RaftConfig config = group.config(out).tls(files).patience(Duration.ofMillis(300)).build();
+                RaftConfig config = group.config(out).tls(files).requestTimeout(Duration.ofMillis(300)).build();
                 try (RaftNode refused = RaftNode.start(config, time, InstantSource.system())) {
                     RaftReplica replica = refused.replica("default");
                     assertThatThrownBy(() -> get(replica.map().get("key"))).hasCauseInstanceOf(RaftException.class);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Pins the Ratis settings on which guarantees depend. {@code RatisSettings} gives the reason for each. */
 class RatisSettingsTest {
     private final RaftConfig config = RaftConfig.builder("a", List.of(RaftMember.parse("a=127.0.0.1:7070"))).insecure()
-            .patience(Duration.ofMillis(150)).build();
+            .requestTimeout(Duration.ofMillis(150)).build();
     private final RaftProperties properties = RatisSettings.properties(config);
 
     @Test

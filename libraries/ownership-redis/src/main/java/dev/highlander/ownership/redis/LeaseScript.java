@@ -113,7 +113,7 @@ final class LeaseScript {
         switch (step) {
             case LeaseRequest.Acquire acquire -> bounded("ttl", acquire.ttl());
             case LeaseRequest.Renew renew -> bounded("ttl", renew.ttl());
-            case LeaseRequest.Release release -> bounded("courtesy", release.courtesy());
+            case LeaseRequest.Release release -> bounded("successorGracePeriod", release.successorGracePeriod());
             case LeaseRequest.Read ignored -> {
             }
             case LeaseRequest.Advance ignored -> {

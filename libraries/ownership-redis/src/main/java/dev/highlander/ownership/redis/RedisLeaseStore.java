@@ -166,17 +166,6 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
         return wakeUps.isSubscribed();
     }
 
-    /**
-     * This method has been renamed.
-     *
-     * @deprecated use {@link #isSubscribed}
-     */
-    @Deprecated(since = "0.3.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean hearsWakeUps() {
-        return isSubscribed();
-    }
-
     @Override
     public void close() {
         closed = true;

@@ -437,17 +437,6 @@ public final class RedisLeaseStoreConfig {
         }
 
         /**
-         * This method has been renamed.
-         *
-         * @deprecated use {@link #batchWindow}
-         */
-        @Deprecated(since = "0.3.0")
-        @SuppressWarnings("InlineMeSuggester")
-        public Builder gather(Duration value) {
-            return batchWindow(value);
-        }
-
-        /**
          * Sets how many replicas must have a grant, renewal, release or advance before it is answered (Redis'
          * {@code WAIT}): 0 to 100. If there are fewer after half of the command's timeout, the request fails, although
          * it may have been executed.

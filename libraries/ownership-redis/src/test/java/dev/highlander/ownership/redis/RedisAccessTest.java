@@ -79,7 +79,7 @@ class RedisAccessTest {
             try (RedisLeaseStore store = RedisLeaseStore.open(config, time)) {
                 AtomicInteger woken = new AtomicInteger();
                 store.changes(List.of(lease), ignored -> woken.incrementAndGet());
-                await().atMost(LONG).until(store::hearsWakeUps);
+                await().atMost(LONG).until(store::isSubscribed);
                 int before = woken.get();
 
                 assertThat(Waiting.get(store.acquire(lease, ann, TTL)))
@@ -185,7 +185,7 @@ class RedisAccessTest {
             try (RedisLeaseStore store = RedisLeaseStore.open(forSlowHandshake(uri)
                     .trustedCertificates(certificate).clientCertificate(certificate, key).build(), time)) {
                 assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
-                await().atMost(LONG).until(store::hearsWakeUps);
+                await().atMost(LONG).until(store::isSubscribed);
             }
             refused(RedisLeaseStoreConfig.builder(uri).clientCertificate(certificate, key).build());
             refused(RedisLeaseStoreConfig.builder(uri).trustedCertificates(certificate).build());

@@ -97,8 +97,9 @@ class RedisAddressTest {
         assertThatThrownBy(() -> builder.commandTimeout(Duration.ZERO).build())
                 .hasMessageContaining("commandTimeout: PT0S");
         builder.commandTimeout(Duration.ofMillis(100));
-        assertThatThrownBy(() -> builder.gather(Duration.ofMillis(50)).build()).hasMessageContaining("gather: PT0.05S");
-        builder.gather(Duration.ofMillis(1));
+        assertThatThrownBy(() -> builder.batchWindow(Duration.ofMillis(50)).build())
+                .hasMessageContaining("gather: PT0.05S");
+        builder.batchWindow(Duration.ofMillis(1));
         assertThatThrownBy(() -> builder.replicas(-1).build()).hasMessageContaining("replicas: -1");
         builder.replicas(0);
         assertThatThrownBy(() -> builder.keyPrefix("{a}").build()).hasMessageContaining("keyPrefix: '{a}'");

@@ -173,7 +173,7 @@ class RedisClusterTest extends LeaseStoreContract {
 
     @Test
     void advanceNotifiesSubscribersAcrossClusterNodes() {
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
         for (int i = 0; i < 20; i++) {
             LeaseName lease = LeaseName.of(prefix + "woken/" + i);
             AtomicInteger woken = new AtomicInteger();

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.LocalFence;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ class RedisElectorTest {
                 RedisLeaseStore other = RedisLeaseStore.open(RedisLeaseStoreConfig.of(server.uri()), time);
                 Elector ann = elector(one, time, fence, "ann");
                 Elector bob = elector(other, time, fence, "bob")) {
-            await().atMost(LONG).until(() -> one.hearsWakeUps() && other.hearsWakeUps());
+            await().atMost(LONG).until(() -> one.isSubscribed() && other.isSubscribed());
             await().atMost(LONG).until(() -> ann.isOwner() || bob.isOwner());
             List<Long> gaps = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -69,7 +69,7 @@ class RedisElectorTest {
                 RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(server.uri())
                         .commandTimeout(Duration.ofSeconds(8)).build(), time)) {
             List<Elector> electors = new ArrayList<>(count);
-            Surroundings around = Surroundings.of(store, time).withAnnouncer(Runnable::run);
+            ElectorContext around = ElectorContext.of(store, time).withListenerExecutor(Runnable::run);
             for (int i = 0; i < count; i++) {
                 electors.add(
                         Elector.start(ElectorConfig.builder("many/" + i, "ann").ttl(Duration.ofSeconds(30)).build(),
@@ -89,7 +89,7 @@ class RedisElectorTest {
 
     private static Elector elector(RedisLeaseStore store, SystemTime time, LocalFence fence, String name) {
         return Elector.start(ElectorConfig.of("highlander-leader-lock:default", name),
-                Surroundings.of(store, time).withFence(fence), listener());
+                ElectorContext.of(store, time).withFence(fence), listener());
     }
 
     private static OwnershipListener listener() {

@@ -249,7 +249,7 @@ class RedisFailoverTest {
                 Waiting.getOrThrow(store.acquire(lease, bob, TTL))).isInstanceOf(LeaseAnswer.Held.class));
         System.out.printf("failover: answers again after %d ms%n", (System.nanoTime() - start) / 1_000_000);
 
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
         // What WAIT needs has died with the primary, so this is carried out without being answered where replicas are asked for.
         int before = woken.get();
         await().atMost(LONG).ignoreExceptions().untilAsserted(() -> {

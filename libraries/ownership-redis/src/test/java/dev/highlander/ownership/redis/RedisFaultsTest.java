@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.HolderId;
@@ -17,7 +18,6 @@ import dev.highlander.ownership.LocalFence;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
@@ -103,7 +103,7 @@ class RedisFaultsTest {
             }
         };
         ElectorConfig config = ElectorConfig.builder(lease.value(), "ann").ttl(Duration.ofSeconds(3)).build();
-        try (Elector elector = Elector.start(config, Surroundings.of(store, time).withFence(fence), listener)) {
+        try (Elector elector = Elector.start(config, ElectorContext.of(store, time).withFence(fence), listener)) {
             await().atMost(LONG).until(elector::isOwner);
             assertThat(fence.seen(lease)).isGreaterThan(new Epoch(41));
 
@@ -148,13 +148,13 @@ class RedisFaultsTest {
             AtomicInteger counter = woken.get(i);
             store.changes(List.of(names.get(i)), ignored -> counter.incrementAndGet());
         }
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
         List<Integer> before = woken.stream().map(AtomicInteger::get).toList();
 
         redis.kill();
-        await().atMost(LONG).until(() -> !store.hearsWakeUps());
+        await().atMost(LONG).until(() -> !store.isSubscribed());
         redis.start();
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
 
         await().atMost(LONG).untilAsserted(() -> assertThat(IntStream.range(0, names.size()))
                 .allMatch(i -> woken.get(i).get() > before.get(i)));
@@ -190,7 +190,7 @@ class RedisFaultsTest {
         awaitConnected(store);
         AtomicInteger woken = new AtomicInteger();
         store.changes(List.of(lease), ignored -> woken.incrementAndGet());
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
 
         redis.freeze();
         try {
@@ -199,14 +199,14 @@ class RedisFaultsTest {
                     .hasMessageContaining("no answer within 200 ms");
             assertThat(store.isConnected()).isFalse();
             // Neither the commands' connection nor, by its heartbeat, that of the wake-ups is kept.
-            await().atMost(LONG).until(() -> !store.hearsWakeUps());
+            await().atMost(LONG).until(() -> !store.isSubscribed());
         } finally {
             redis.thaw();
         }
 
         int before = woken.get();
         awaitConnected(store);
-        await().atMost(LONG).until(store::hearsWakeUps);
+        await().atMost(LONG).until(store::isSubscribed);
         await().atMost(LONG).until(() -> woken.get() > before);
         assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
     }

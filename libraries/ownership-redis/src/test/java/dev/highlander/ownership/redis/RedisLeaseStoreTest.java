@@ -109,7 +109,7 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
         Waiting.get(store.submit(names.stream()
                 .<LeaseRequest>map(name -> new LeaseRequest.Acquire(name, ann, Duration.ofMinutes(1))).toList()));
         try (RedisLeaseStore patient = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(server.uri())
-                .commandTimeout(Duration.ofSeconds(20)).gather(Duration.ofMillis(500)).build(), time)) {
+                .commandTimeout(Duration.ofSeconds(20)).batchWindow(Duration.ofMillis(500)).build(), time)) {
             Waiting.get(patient.read(lease));
             long before = calls();
 
@@ -217,7 +217,7 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
     void anEndedSubscriptionHearsNothing() {
         List<LeaseName> heard = new ArrayList<>();
         AtomicInteger other = new AtomicInteger();
-        await().until(store::hearsWakeUps);
+        await().until(store::isSubscribed);
         store.changes(List.of(lease), heard::add).close();
         try (LeaseStore.Subscription _ = store.changes(List.of(lease), _ -> other.incrementAndGet())) {
             Waiting.get(store.advance(lease, new Epoch(1)));

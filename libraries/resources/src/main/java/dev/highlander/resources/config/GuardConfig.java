@@ -14,21 +14,10 @@ import java.util.List;
 public record GuardConfig(boolean byDefault, List<String> fencingDrivers, List<String> architectures,
         RegistryConfig registries, boolean moveVolumes) {
     /** The default settings. */
-    public static final GuardConfig NONE = new GuardConfig(false, List.of(), List.of());
+    public static final GuardConfig NONE = new GuardConfig(false, List.of(), List.of(), RegistryConfig.NONE, true);
 
     public GuardConfig {
         fencingDrivers = List.copyOf(fencingDrivers);
         architectures = List.copyOf(architectures);
-    }
-
-    /** Creates an instance with {@code moveVolumes} turned on. */
-    public GuardConfig(boolean byDefault, List<String> fencingDrivers, List<String> architectures,
-            RegistryConfig registries) {
-        this(byDefault, fencingDrivers, architectures, registries, true);
-    }
-
-    /** Creates an instance without registries. */
-    public GuardConfig(boolean byDefault, List<String> fencingDrivers, List<String> architectures) {
-        this(byDefault, fencingDrivers, architectures, RegistryConfig.NONE);
     }
 }

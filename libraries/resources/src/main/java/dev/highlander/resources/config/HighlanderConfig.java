@@ -43,36 +43,6 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         workloads = List.copyOf(workloads);
     }
 
-    /** Creates an instance without notifications. */
-    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
-            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
-            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads, boolean workloadsComplete,
-            boolean prune, boolean allNamespaces, boolean remainsFollower, GuardConfig guard) {
-        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
-                metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower, guard,
-                NotificationConfig.NONE);
-    }
-
-    /** Creates an instance without settings for guards. */
-    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
-            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
-            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads, boolean workloadsComplete,
-            boolean prune, boolean allNamespaces, boolean remainsFollower) {
-        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
-                metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower, GuardConfig.NONE);
-    }
-
-    /**
-     * Creates the configuration of a controller that may lead, serves only its own namespace, and prunes if it lists
-     * any workload.
-     */
-    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
-            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
-            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
-        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
-                metrics, workloads, !workloads.isEmpty(), true, false, false);
-    }
-
     /**
      * The console's listen address, TLS and authentication.
      *
@@ -91,20 +61,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
             Optional<Path> users) {
         /** Listens on loopback, without authentication. */
         public static final Console LOOPBACK = new Console("127.0.0.1", Optional.empty(), Optional.empty(),
-                Optional.empty(), Optional.empty(), false);
-
-        /** Creates settings without a local token and users. */
-        public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
-                Optional<Path> clientCa, boolean openMetrics, Optional<Path> tokenDir) {
-            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, tokenDir, Optional.empty(),
-                    Optional.empty());
-        }
-
-        /** Creates settings without a directory of tokens. */
-        public Console(String bind, Optional<Path> readTokens, Optional<Path> operateTokens, Optional<Path> tlsDir,
-                Optional<Path> clientCa, boolean openMetrics) {
-            this(bind, readTokens, operateTokens, tlsDir, clientCa, openMetrics, Optional.empty());
-        }
+                Optional.empty(), Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.empty());
 
         /** Returns whether authentication is configured. */
         public boolean guarded() {
@@ -128,21 +85,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      */
     public record Redis(HostPort addr, Secret uri, String username, Secret password, int db, String sentinelUsername,
             Secret sentinelPassword, Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile,
-            int replicas, boolean hasReplicas) {
-        /** Creates an instance with a number of replicas. */
-        public Redis(HostPort addr, Secret uri, String username, Secret password, int db, String sentinelUsername,
-                Secret sentinelPassword, Optional<Path> caFile, Optional<Path> certFile, Optional<Path> keyFile,
-                int replicas) {
-            this(addr, uri, username, password, db, sentinelUsername, sentinelPassword, caFile, certFile, keyFile,
-                    replicas, true);
-        }
-
-        /** Creates an instance without credentials for sentinels, certificates, or replicas to wait for. */
-        public Redis(HostPort addr, Secret uri, String username, Secret password, int db) {
-            this(addr, uri, username, password, db, "", Secret.NONE, Optional.empty(), Optional.empty(),
-                    Optional.empty(), 0, false);
-        }
-    }
+            int replicas, boolean hasReplicas) {}
 
     /**
      * The settings of the Raft lease store.
@@ -174,12 +117,7 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param guardAcrossClusters whether its guarded pods also hold a lease in the store
      */
     public record Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout,
-            Optional<String> guardImage, boolean guardAcrossClusters) {
-        /** Creates an instance without an image for guards. */
-        public Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout) {
-            this(name, kubeconfig, lossPolicy, lossTimeout, Optional.empty(), lossPolicy == NodeLossPolicy.REPLACE);
-        }
-    }
+            Optional<String> guardImage, boolean guardAcrossClusters) {}
 
     /** The log level and format. */
     public record Logging(LogLevel level, LogFormat format) {}
@@ -199,25 +137,11 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      */
     public record Metrics(Optional<Integer> port, String path) {}
 
-    /** Returns a copy with other workloads. */
-    public HighlanderConfig with(List<Workload> others) {
-        return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower,
-                guard, notifications);
-    }
-
     /** Returns a copy without the workloads and their pruning. The remaining settings change only with a restart. */
     public HighlanderConfig withoutWorkloads() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
                 cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower, guard,
                 notifications);
-    }
-
-    /** Returns a copy with the default notification settings, which have no receiver. */
-    public HighlanderConfig withoutNotifications() {
-        return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower,
-                guard);
     }
 
     /**

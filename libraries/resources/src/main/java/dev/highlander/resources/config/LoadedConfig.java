@@ -21,15 +21,4 @@ public record LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Pr
         String workloadsDigest, Optional<Truncation> truncation, ConfigFiles files) {
     /** The workloads digest of a configuration without a {@code workloads} section. */
     public static final String NO_WORKLOADS = "none";
-
-    /** Creates an instance without the details of each file. */
-    public LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings, String fileDigest,
-            String workloadsDigest, Optional<Truncation> truncation) {
-        this(config, file, warnings, fileDigest, workloadsDigest, truncation, ConfigFiles.NONE);
-    }
-
-    /** Creates an instance without digests, for a caller that does not have the file's content. */
-    public LoadedConfig(HighlanderConfig config, Optional<Path> file, List<Problem> warnings) {
-        this(config, file, warnings, "", NO_WORKLOADS, Optional.empty());
-    }
 }

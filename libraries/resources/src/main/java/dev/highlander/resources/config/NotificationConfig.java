@@ -56,12 +56,6 @@ public record NotificationConfig(
             @Field(doc = "Whether messages have the program's output.", byDefault = "false") boolean includeOutput,
             @Field(doc = "Its workloads, each as NAME, NAMESPACE/NAME or NAMESPACE/*.", max = 1000) Optional<List<String>> workloads,
             @Field(doc = "The server and the addresses, for the format mail.") Optional<Mail> mail) {
-        /** Creates a webhook receiver. */
-        public Receiver(String name, MessageFormat format, Optional<String> urlFile, Optional<String> urlEnv,
-                boolean includeOutput, Optional<List<String>> workloads) {
-            this(name, format, urlFile, urlEnv, includeOutput, workloads, Optional.empty());
-        }
-
         /** Returns whether it gets a request for every run, instead of changes of state. */
         public boolean isPing() {
             return format == MessageFormat.ping;

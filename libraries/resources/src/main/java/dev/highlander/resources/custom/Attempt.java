@@ -22,12 +22,6 @@ public record Attempt(
         @Field(doc = "The start and end of its output with timestamps, if they are kept.") String output,
         @Field(doc = "The server on which a host program ran.") String server) {
 
-    /** Creates an instance without a server. */
-    public Attempt(String id, String pod, String container, String startedAt, String finishedAt, RunResult result,
-            Cause cause, int exitCode, String message, String output) {
-        this(id, pod, container, startedAt, finishedAt, result, cause, exitCode, message, output, "");
-    }
-
     /** Why an attempt did not succeed. */
     public enum Cause {
         None, ExitCode, Signal, OOMKilled, Probe, InitContainer, StartFailed, Deadline, StopRequested, PodDeleted,

@@ -47,12 +47,7 @@ public final class Manifests {
      * @param skipped objects of other kinds
      * @param workloads the valid workloads
      */
-    public record Summary(List<String> checked, List<String> skipped, List<Workload> workloads) {
-        /** Creates an instance without the workloads' specs. */
-        public Summary(List<String> checked, List<String> skipped) {
-            this(checked, skipped, List.of());
-        }
-    }
+    public record Summary(List<String> checked, List<String> skipped, List<Workload> workloads) {}
 
     private Manifests(Problems problems) {
         this.problems = problems;

@@ -27,16 +27,10 @@ public record RecordedRun(
         @Field(doc = "The values of its cron job's parameters, as far as there is room.") Map<String, String> parameters,
         @Field(doc = "Who started it with `highlander run` or the console; empty for a scheduled time.") String startedBy,
         @Field(doc = "Who stopped it.") String stoppedBy) {
-    /** Creates an instance without authors. */
-    public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
-            String message, int attemptCount, List<Attempt> attempts, Map<String, String> parameters) {
-        this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, parameters, "", "");
-    }
-
     /** Creates an instance without parameters. */
     public RecordedRun(String name, String scheduledAt, String startedAt, String finishedAt, RunResult result,
             String message, int attemptCount, List<Attempt> attempts) {
-        this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, Map.of());
+        this(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, attempts, Map.of(), "", "");
     }
 
     /** Replaces nulls with empty values, because stored objects may omit fields. */

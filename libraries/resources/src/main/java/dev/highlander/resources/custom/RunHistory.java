@@ -24,32 +24,9 @@ public record RunHistory(
         @Field(doc = "The past times that a cron job has yet to run, and how those before them ended.") Backlog backlog,
         @Field(doc = "The failures of a process that count against maxRestarts.") Failures failures,
         @Field(doc = "A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.") List<RecordedRun> runs) {
-
-    /** Creates an instance without failures and runs. */
-    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
-            List<Period> timeline, String timelineSince, Backlog backlog) {
-        this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog, Failures.EMPTY,
-                List.of());
-    }
-    /** Creates an instance without a backlog. */
-    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
-            List<Period> timeline, String timelineSince) {
-        this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, Backlog.EMPTY);
-    }
-
-    /** Creates an instance without a timeline. */
-    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit,
-            List<String> succeeded) {
-        this(completion, schedule, lastRun, lastExit, succeeded, List.of(), "");
-    }
-
-    /** Creates an instance without succeeded times. */
-    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit) {
-        this(completion, schedule, lastRun, lastExit, List.of());
-    }
-
     /** The empty value, for when nothing has been recorded. */
-    public static final RunHistory EMPTY = new RunHistory(Completion.EMPTY, Schedule.EMPTY, LastRun.EMPTY, Exit.EMPTY);
+    public static final RunHistory EMPTY = new RunHistory(Completion.EMPTY, Schedule.EMPTY, LastRun.EMPTY, Exit.EMPTY,
+            List.of(), List.of(), "", Backlog.EMPTY, Failures.EMPTY, List.of());
 
     /** Replaces nulls with empty values, because stored objects may omit fields. */
     public RunHistory {

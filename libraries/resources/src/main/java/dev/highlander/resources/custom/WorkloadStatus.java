@@ -68,22 +68,14 @@ public record WorkloadStatus(
         nextScheduleTime = Objects.requireNonNullElse(nextScheduleTime, "");
     }
 
-    /** Creates an instance without a last result or a next run. */
-    public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
-            List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
-            int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
-            String lastScheduleTime, GuardStatus guard) {
-        this(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts,
-                failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, guard, "", "");
-    }
-
     /** Creates the status of a workload without a guard. */
     public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
             List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
             int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
             String lastScheduleTime) {
         this(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts,
-                failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE);
+                failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE, "",
+                "");
     }
 
     /** Returns a copy with the guard's status. */

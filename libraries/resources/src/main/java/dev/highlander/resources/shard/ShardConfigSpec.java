@@ -35,21 +35,6 @@ public record ShardConfigSpec(
     /** The greatest number of shards. */
     public static final int MOST_SHARDS = 1000;
 
-    /** Creates a spec without a cost policy. */
-    public ShardConfigSpec(int minShards, int maxShards, double scaleUpThreshold, double scaleDownThreshold,
-            LoadBalanceStrategy loadBalanceStrategy, Duration healthCheckInterval, Optional<Size> resources,
-            List<Selection> sharded, String keyBy,
-            Optional<Processing> processor, Optional<Workers> workers, int virtualNodes, double maxLoadFactor,
-            Duration scaleUpStabilization,
-            Duration scaleDownStabilization, Optional<Migration> migration, int queueDepthThreshold,
-            Optional<Metric> metric, List<String> zones) {
-        this(minShards, maxShards, scaleUpThreshold, scaleDownThreshold, loadBalanceStrategy, healthCheckInterval,
-                resources, sharded, keyBy,
-                processor, workers, virtualNodes, maxLoadFactor, scaleUpStabilization, scaleDownStabilization,
-                migration, queueDepthThreshold,
-                metric, zones, Optional.empty());
-    }
-
     /** The target utilization of workers. */
     public record CostPolicy(
             @Field(doc = "The manager keeps the fewest workers whose mean load is at most this; above scaleDownThreshold, and at least 0.05 below scaleUpThreshold.", presence = Field.Presence.REQUIRED, min = 0, max = 1) double targetLoad) {}
@@ -107,14 +92,7 @@ public record ShardConfigSpec(
             @Field(doc = "The workers' image.", format = Format.IMAGE) Optional<String> image,
             @Field(doc = "The workers' command, which must run `highlander shards worker`.", max = 100) List<String> command,
             @Field(doc = "The workers' service account; if unset, the manager creates one with only the permissions that they need.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
-            @Field(doc = "A whole PodTemplateSpec. The other fields are merged over it; the worker is the container named worker, else the first.") Optional<PodTemplateSpec> template) {
-
-        /** Creates the settings of workers without a pod template. */
-        public Workers(boolean managed, Optional<String> image, List<String> command,
-                Optional<String> serviceAccountName) {
-            this(managed, image, command, serviceAccountName, Optional.empty());
-        }
-    }
+            @Field(doc = "A whole PodTemplateSpec. The other fields are merged over it; the worker is the container named worker, else the first.") Optional<PodTemplateSpec> template) {}
 
     /** The settings for moving keys between shards. */
     public record Migration(

@@ -88,7 +88,7 @@ class ConfigReaderTest {
         assertThat(config.storageType()).isEqualTo(StorageType.DATABASE);
         assertThat(config.redis()).isEqualTo(
                 new HighlanderConfig.Redis(new HostPort("redis-host", 6380), Secret.NONE, "", new Secret("hunter2"),
-                        3));
+                        3, "", Secret.NONE, Optional.empty(), Optional.empty(), Optional.empty(), 0, false));
         assertThat(config.databaseUrl().orElseThrow().withoutPassword())
                 .isEqualTo("postgres://user@host:5432/name?sslmode=disable");
         assertThat(config.databaseUrl().orElseThrow().password().reveal()).isEqualTo("s@crt");
@@ -115,21 +115,24 @@ class ConfigReaderTest {
 
         assertThat(config).isEqualTo(new HighlanderConfig("my.host", "default", 8080,
                 HighlanderConfig.Console.LOOPBACK, "default", StorageType.REDIS,
-                new HighlanderConfig.Redis(new HostPort("localhost", 6379), Secret.NONE, "", Secret.NONE, 0),
+                new HighlanderConfig.Redis(new HostPort("localhost", 6379), Secret.NONE, "", Secret.NONE, 0, "",
+                        Secret.NONE, Optional.empty(), Optional.empty(), Optional.empty(), 0, false),
                 Optional.empty(),
                 new HighlanderConfig.Raft(List.of(), "", Optional.empty(), Optional.empty(), false, 3,
                         Duration.ofMinutes(1)),
-                new HighlanderConfig.Cluster("default", Optional.empty(), NodeLossPolicy.WAIT, Duration.ofMinutes(2)),
+                new HighlanderConfig.Cluster("default", Optional.empty(), NodeLossPolicy.WAIT, Duration.ofMinutes(2),
+                        Optional.empty(), false),
                 new HighlanderConfig.Logging(LogLevel.info, LogFormat.text),
                 new HighlanderConfig.Leader(Duration.ofSeconds(15), Duration.ofSeconds(5)),
-                new HighlanderConfig.Metrics(Optional.empty(), "/metrics"), List.of()));
+                new HighlanderConfig.Metrics(Optional.empty(), "/metrics"), List.of(), false, true, false, false,
+                GuardConfig.NONE, NotificationConfig.NONE));
     }
 
     @Test
     void aClustersLossIsWaitedForUnlessItIsToBeReplacedAfterATimeThatLeavesItsOwnerToEnd() throws Exception {
         HighlanderConfig config = read("cluster: {name: east, lossPolicy: replace, lossTimeout: 90s}").config();
         assertThat(config.cluster()).isEqualTo(new HighlanderConfig.Cluster("east", Optional.empty(),
-                NodeLossPolicy.REPLACE, Duration.ofSeconds(90)));
+                NodeLossPolicy.REPLACE, Duration.ofSeconds(90), Optional.empty(), true));
         assertThat(refused("cluster: {lossTimeout: 30s}")).singleElement().asString()
                 .contains("from 1m (four times the lock's time to live) to 1h");
     }
@@ -356,7 +359,7 @@ class ConfigReaderTest {
         assertThat(loaded.config().redis()).isEqualTo(new HighlanderConfig.Redis(new HostPort("localhost", 6379),
                 new Secret("rediss-sentinel://a,b/2#main"), "", Secret.NONE, 2, "watcher", new Secret("hunter2"),
                 Optional.of(Path.of("/tls/ca.crt")), Optional.of(Path.of("/tls/tls.crt")),
-                Optional.of(Path.of("/tls/tls.key")), 1));
+                Optional.of(Path.of("/tls/tls.key")), 1, true));
         assertThat(loaded.config().redis().toString()).doesNotContain("hunter2");
     }
 

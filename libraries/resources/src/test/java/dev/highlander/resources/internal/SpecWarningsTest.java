@@ -9,6 +9,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,7 +76,8 @@ class SpecWarningsTest {
         Stream.concat(scripts.limit(5000), tokens.stream().map(token -> token.repeat(20_000))).forEach(script -> {
             assertThat(new ShellCommands(script).lists().stream().flatMap(List::stream)).as("%s", script)
                     .allMatch(command -> script.startsWith(command.operator(), command.offset()));
-            assertThat(new HiddenFailures(new Script(List.of("a &&", script, "b"), "sh")).args()).hasSize(2);
+            assertThat(new HiddenFailures(new Script(List.of("a &&", script, "b"), "sh", Optional.empty())).args())
+                    .hasSize(2);
         });
     }
 

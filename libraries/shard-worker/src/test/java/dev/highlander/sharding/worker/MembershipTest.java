@@ -88,7 +88,7 @@ class MembershipTest {
             if (ShardStore.version(shard) != version) {
                 throw new KubernetesClientException("it has another version", CONFLICT, null);
             }
-            time.pass(responseTime);
+            time.advance(responseTime);
             done.add("reports " + shard.statusOrSilent().epoch());
             return put(shard);
         }
@@ -176,13 +176,13 @@ class MembershipTest {
     @Test
     void reportsReleaseBeforeWorkThatGrowsWithKeys() {
         owning();
-        time.pass(Duration.ofSeconds(9));
+        time.advance(Duration.ofSeconds(9));
         leave();
         assertThat(membership.turn()).isZero();
         assertThat(done).containsExactly("gives up 8192", "reports 2", "follows 8192");
         done.clear();
         assertThat(membership.turn()).as("the next count is not put off").isEqualTo(Duration.ofSeconds(1));
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         done.clear();
         assertThat(membership.turn()).isEqualTo(Duration.ofSeconds(10));
         assertThat(done).containsExactly("follows 8192", "counts", "reports 2");
@@ -241,15 +241,15 @@ class MembershipTest {
     @Test
     void aTaskIsInterruptedOneLeaseAfterTheLastAcceptedHeartbeatWasSent() {
         owning();
-        time.pass(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
         store.responseTime = Duration.ofSeconds(15);
         membership.turn();
         store.away = true;
         try (Permit _ = tenure.enter(0).orElseThrow()) {
             assertThatThrownBy(membership::turn).isInstanceOf(KubernetesClientException.class);
-            time.pass(Duration.ofSeconds(14));
+            time.advance(Duration.ofSeconds(14));
             assertThat(Thread.interrupted()).isFalse();
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             assertThat(Thread.interrupted()).isTrue();
         }
     }
@@ -257,7 +257,7 @@ class MembershipTest {
     @Test
     void aRejectedHeartbeatRenewsNothingAndTheWorkerBecomesACandidate() {
         owning();
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         store.replaceHolder();
         membership.turn();
         assertThat(tenure.enter(0)).isEmpty();
@@ -293,7 +293,7 @@ class MembershipTest {
         try (Permit _ = tenure.enter(0).orElseThrow()) {
             store.uid = "another";
             store.exists = false;
-            time.pass(Duration.ofSeconds(10));
+            time.advance(Duration.ofSeconds(10));
             for (int turns = 0; turns < 3; turns++) {
                 membership.turn();
             }
@@ -323,7 +323,7 @@ class MembershipTest {
             for (int seconds = 0; seconds < 90; seconds += 10) {
                 membership.turn();
                 assertThat(warnings).hasSize(seconds < 30 ? 0 : 1);
-                time.pass(Duration.ofSeconds(10));
+                time.advance(Duration.ofSeconds(10));
             }
         } finally {
             logger.detachAppender(appender);
@@ -375,7 +375,7 @@ class MembershipTest {
         assertThat(done).endsWith("gives up " + (SlotSet.SLOTS - 1));
 
         done.clear();
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         membership.saveRemainingState();
         assertThat(done).noneMatch(step -> step.startsWith("gives up"));
     }
@@ -393,7 +393,7 @@ class MembershipTest {
     void aReplacedWorkerNeitherRenewsNorMovesTheStateOfItsSuccessor() {
         owning();
         inherited = SlotSet.NONE;
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         store.replaceHolder();
         membership.take(store.present);
         membership.turn();
@@ -407,7 +407,7 @@ class MembershipTest {
     @Test
     void anOverdueHeartbeatGoesBeforeTheStateIsSaved() {
         owning();
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         leave();
         membership.turn();
         membership.turn();

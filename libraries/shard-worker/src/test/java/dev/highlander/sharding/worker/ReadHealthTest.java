@@ -16,12 +16,12 @@ class ReadHealthTest {
     void aFailureCountsOnlyAfterALeaseOfSuccessfulHeartbeats() {
         ManualTime time = new ManualTime();
         ReadHealth health = new ReadHealth(LEASE, time);
-        time.pass(Duration.ofHours(1));
+        time.advance(Duration.ofHours(1));
         health.observe(true, REFUSED, Duration.ZERO);
-        time.pass(LEASE.minusSeconds(1));
+        time.advance(LEASE.minusSeconds(1));
         health.observe(true, REFUSED, LEASE);
         assertThat(health.error()).isEmpty();
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         health.observe(true, REFUSED, LEASE);
         assertThat(health.error()).isEqualTo(REFUSED);
         health.observe(true, Optional.empty(), LEASE);

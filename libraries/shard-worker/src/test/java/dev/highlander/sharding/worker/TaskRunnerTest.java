@@ -145,7 +145,7 @@ class TaskRunnerTest {
             drain(serial);
             assertThat(serial.counts().failed()).isEqualTo(1);
 
-            manual.pass(Duration.ofSeconds(1));
+            manual.advance(Duration.ofSeconds(1));
             drain(serial);
             assertThat(failures.deadLetterCount()).isEqualTo(1);
 
@@ -220,10 +220,10 @@ class TaskRunnerTest {
             assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(2);
 
             failures.adopt(SlotSet.ALL, failures.release(SlotSet.ALL));
-            manual.pass(Duration.ofSeconds(5));
+            manual.advance(Duration.ofSeconds(5));
             drain(serial);
             assertThat(tries).contains("Thing/n/bad@3 4");
-            manual.pass(Duration.ofHours(1));
+            manual.advance(Duration.ofHours(1));
             assertThat(attemptsAfterVersion(serial, 3)).isEqualTo(3);
         }
     }
@@ -304,7 +304,7 @@ class TaskRunnerTest {
             runner.start(objects);
             runner.offer(objects.put("blocker", 1));
             await().until(() -> threads.size() == 1);
-            manual.pass(Duration.ofSeconds(20));
+            manual.advance(Duration.ofSeconds(20));
             await().until(() -> tries.size() == 1);
             assertThat(tenure.inWork()).isEqualTo(1);
 

@@ -33,16 +33,6 @@ public final class Clusters {
     private Clusters() {}
 
     /**
-     * Creates a client and checks the connection.
-     *
-     * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if no cluster is configured, or it does not respond
-     */
-    public static KubernetesClient connect(HighlanderConfig.Cluster cluster) {
-        return connect(cluster, ElectorConfig.DEFAULT_TTL);
-    }
-
-    /**
      * The same for a process whose lease has another duration than the default.
      *
      * @param lease within which a dead connection is noticed
@@ -69,16 +59,6 @@ public final class Clusters {
                     cluster.name(), current.getName());
         }
         return client;
-    }
-
-    /**
-     * Creates a client and checks the connection.
-     *
-     * @param kubeconfig the file; empty for KUBECONFIG, ~/.kube/config or the service account of the pod
-     * @throws UserError if no cluster is configured, or it does not respond
-     */
-    public static KubernetesClient connect(Optional<Path> kubeconfig) {
-        return connect(kubeconfig, Optional.empty());
     }
 
     /** The same with another context than the kubeconfig's current one, if one is given. */

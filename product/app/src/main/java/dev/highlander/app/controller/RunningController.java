@@ -18,7 +18,6 @@ import dev.highlander.app.shards.picture.ShardWatch;
 import dev.highlander.console.Console;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.EventView;
-import dev.highlander.console.model.ServerControl;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.MissingPermission;
@@ -33,13 +32,11 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -316,75 +313,29 @@ public final class RunningController implements AutoCloseable {
      * if the server has peers. Call it once. That parameter's type is no API.
      */
     public void runOn(LocalServer server, TimeSource time) {
-        server.control().ifPresent(control -> runOnServer(server.name(), control));
-        reportMachine(server.problems());
+        if (server.control().isPresent()) {
+            notifications.nameServer(server.name());
+            view.servers(server.control().get());
+        }
+        problems.include(server.problems());
         if (server.sharedStore().isEmpty()) {
             return;
         }
         LocalServer.SharedStore shared = server.sharedStore().get();
         if (server.control().isPresent()) {
-            reportSharedStore(shared.outage(), shared.clockSkew());
+            notifications.watchDatabase(shared.outage());
+            view.clockProblem(shared.clockSkew());
+            problems.include(ServerProblem.CLOCK_SKEW, shared.clockSkew());
+            problems.include(ServerProblem.CONFIG_MISMATCH, view::configMismatch);
         }
-        reportShortages(shared.shortages());
+        notifications.watchShortages(shared.shortages());
         if (shared.peers().isPresent()) {
-            reportPeers(shared.peers().get().problem());
-            serveAsWitness(id, server.name(), shared.peers().get().witnessAddress(), time);
+            var peers = shared.peers().get();
+            view.peerProblem(peers.problem());
+            problems.include(ServerProblem.SERVER_UNREACHABLE, peers.problem());
+            openWitnessPort(id,
+                    () -> new WitnessPort.Location(Optional.empty(), server.name(), "", peers.witnessAddress()), time);
         }
-    }
-
-    /**
-     * Notifies also of the machine's problems, which the supplier gives from memory with their causes. Its types are no API.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void reportMachine(Supplier<Map<ServerProblem, String>> machine) {
-        problems.include(machine);
-    }
-
-    /**
-     * Like {@link #reportMachine}, for one of several servers: it sends these itself, also as a standby.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void reportShortages(Supplier<Map<ServerProblem, String>> shortages) {
-        notifications.watchShortages(shortages);
-    }
-
-    /**
-     * Shows and notifies why the servers of a shared store do not reach each other. The supplier must not block.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void reportPeers(Supplier<Optional<String>> problem) {
-        view.peerProblem(problem);
-        problems.include(ServerProblem.SERVER_UNREACHABLE, problem);
-    }
-
-    /**
-     * Names this server in notifications, and lets the console manage the servers.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void runOnServer(String name, ServerControl servers) {
-        notifications.nameServer(name);
-        view.servers(servers);
-    }
-
-    /**
-     * Notifies of an outage of the servers' database, and of differences between their clocks or config files. The suppliers must not block.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void reportSharedStore(Supplier<Optional<String>> outage, Supplier<Optional<String>> clocks) {
-        notifications.watchDatabase(outage);
-        view.clockProblem(clocks);
-        problems.include(ServerProblem.CLOCK_SKEW, clocks);
-        problems.include(ServerProblem.CONFIG_MISMATCH, view::configMismatch);
     }
 
     /** Sets how long the history of a job that has left the config file is kept. */
@@ -400,16 +351,6 @@ public final class RunningController implements AutoCloseable {
     /** Whether a workload is paused, by itself or with its tenant. */
     public boolean isPaused(WorkloadKey key) {
         return view.tenantPause().isPresent() || view.workloadPauses().containsKey(WorkloadDetails.name(key));
-    }
-
-    /**
-     * Makes it a witness for guarded workloads, on one of several servers that share a store.
-     *
-     * @deprecated Use {@link #runOn}.
-     */
-    @Deprecated(since = "0.10.0")
-    public void serveAsWitness(String id, String node, InetSocketAddress address, TimeSource time) {
-        openWitnessPort(id, () -> new WitnessPort.Location(Optional.empty(), node, "", address), time);
     }
 
     /** Makes it a witness outside the API server's process, where it finds its node and address itself. */

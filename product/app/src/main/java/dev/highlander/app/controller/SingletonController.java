@@ -25,7 +25,7 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.clusters.ClusterId;
 import dev.highlander.workloads.clusters.Neighbours;
 import dev.highlander.workloads.clusters.NotesInCluster;
-import dev.highlander.workloads.internal.label.LabelAdmission;
+import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -171,10 +171,10 @@ public final class SingletonController implements AutoCloseable {
         return controller;
     }
 
-    /** What the label's webhooks decide under a configuration. Its result is no API. */
-    public static LabelAdmission labelAdmission(HighlanderConfig config, boolean everyNamespace,
+    /** What the label's webhooks decide under a configuration. */
+    public static LabelWebhooks labelAdmission(HighlanderConfig config, boolean everyNamespace,
             KubernetesClient client) {
-        return new LabelAdmission(client, settings(config, everyNamespace, client),
+        return new LabelWebhooks(client, settings(config, everyNamespace, client),
                 GuardImage.registries(config.guard().registries()), GuardImage.pullSecrets(client),
                 InstantSource.system());
     }
@@ -209,7 +209,7 @@ public final class SingletonController implements AutoCloseable {
     private static void giveUp(Elector elector, OptionalLong seen) {
         if (seen.isPresent()) {
             Epoch epoch = new Epoch(seen.getAsLong());
-            elector.ownership().ifPresent(ownership -> ownership.refused(epoch));
+            elector.ownership().ifPresent(ownership -> ownership.markFenced(epoch));
         } else {
             elector.handOver();
         }

@@ -75,7 +75,7 @@ public final class RaftCommand implements Runnable {
     static final class Status extends Request {
         @Override
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
-            List<RaftAdmin.Answer> answers = admin.ask();
+            List<RaftAdmin.MemberStatus> answers = admin.status();
             Optional<RaftStatus> leader = leader(answers);
             Table table = new Table(
                     List.of("NODE", "ADDRESS", "ROLE", "TERM", "COMMITTED", "APPLIED", "BEHIND", "SILENT", ""));
@@ -90,7 +90,7 @@ public final class RaftCommand implements Runnable {
             return ExitCode.OK;
         }
 
-        private static List<String> row(RaftAdmin.Answer answer, Optional<RaftStatus> leader) {
+        private static List<String> row(RaftAdmin.MemberStatus answer, Optional<RaftStatus> leader) {
             RaftStatus status = answer.status();
             if (status == null) {
                 return List.of(answer.id(), answer.address(), "-", "-", "-", "-", "-", "-", switch (answer.report()) {
@@ -117,7 +117,7 @@ public final class RaftCommand implements Runnable {
     static final class Members extends Request {
         @Override
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
-            RaftStatus leader = leader(admin.ask()).orElse(null);
+            RaftStatus leader = leader(admin.status()).orElse(null);
             if (leader == null) {
                 err.println("highlander: there is no leader; see \"highlander raft status\"");
                 return ExitCode.SOFTWARE;
@@ -167,7 +167,7 @@ public final class RaftCommand implements Runnable {
 
         @Override
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
-            Optional<List<String>> members = leader(admin.ask())
+            Optional<List<String>> members = leader(admin.status())
                     .map(status -> status.members().stream().map(RaftStatus.Peer::id).toList());
             if (members.isPresent() && !members.get().contains(member)) {
                 out.println(member + " is not a member; the members are " + String.join(", ", members.get()));
@@ -207,7 +207,7 @@ public final class RaftCommand implements Runnable {
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
             List<String> asked = member != null
                     ? List.of(member)
-                    : admin.ask().stream().filter(answer -> answer.status() != null).map(RaftAdmin.Answer::id)
+                    : admin.status().stream().filter(answer -> answer.status() != null).map(RaftAdmin.MemberStatus::id)
                             .toList();
             if (asked.isEmpty()) {
                 throw new RaftException("no node answers");
@@ -315,8 +315,8 @@ public final class RaftCommand implements Runnable {
         };
     }
 
-    private static Optional<RaftStatus> leader(List<RaftAdmin.Answer> answers) {
-        return answers.stream().map(RaftAdmin.Answer::status)
+    private static Optional<RaftStatus> leader(List<RaftAdmin.MemberStatus> answers) {
+        return answers.stream().map(RaftAdmin.MemberStatus::status)
                 .filter(status -> status != null && status.role() == RaftStatus.Role.LEADER)
                 .map(Optional::ofNullable).flatMap(Optional::stream)
                 .max(Comparator.comparingLong(RaftStatus::term));

@@ -1,7 +1,6 @@
 package dev.highlander.app.roles;
 
 import dev.highlander.app.connection.KubernetesClients;
-import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.OwnedTask;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
@@ -50,17 +49,6 @@ public final class ElectedPart implements AutoCloseable {
             Consumer<String> announce) {
         return start(lease, ttl, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock,
                 announce);
-    }
-
-    /**
-     * The same for clients that are not made from a configuration alone.
-     *
-     * @param connector creates the component's client, which must send the given headers with each request
-     */
-    public static ElectedPart start(String lease, String id, KubernetesClient client,
-            Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
-            TimeSource time, InstantSource clock, Consumer<String> announce) {
-        return start(lease, ElectorConfig.DEFAULT_TTL, id, client, connector, part, time, clock, announce);
     }
 
     /** The same with another TTL than the default. */

@@ -93,13 +93,13 @@ class KubeconfigCredentialsTest {
         plugin(answer("secret-1", Duration.ofHours(1)));
         try (KubernetesClient client = open(PLUGIN)) {
             plugin(answer("secret-2", Duration.ofHours(9)));
-            time.pass(Duration.ofMinutes(59));
+            time.advance(Duration.ofMinutes(59));
             assertThat(authorization(client)).isEqualTo("Bearer secret-1");
-            time.pass(Duration.ofMinutes(2));
+            time.advance(Duration.ofMinutes(2));
             assertThat(authorization(client)).isEqualTo("Bearer secret-2");
 
             plugin(answer("secret-3", Duration.ofHours(9)));
-            time.pass(Duration.ofMinutes(1));
+            time.advance(Duration.ofMinutes(1));
             revoked = "Bearer secret-2";
             assertThat(authorization(client)).isEqualTo("Bearer secret-3");
         }
@@ -110,7 +110,7 @@ class KubeconfigCredentialsTest {
         plugin(answer("secret-1", Duration.ofHours(1)));
         try (KubernetesClient client = open(PLUGIN)) {
             plugin("echo secret-2; exit 3");
-            time.pass(Duration.ofHours(2));
+            time.advance(Duration.ofHours(2));
 
             assertThatThrownBy(() -> authorization(client)).hasStackTraceContaining("failed with exit code 3");
             assertThat(requests).isEmpty();
@@ -137,7 +137,7 @@ class KubeconfigCredentialsTest {
         try (KubernetesClient client = open("tokenFile: token")) {
             assertThat(authorization(client)).isEqualTo("Bearer secret-1");
             Files.writeString(folder.resolve("token"), "secret-2\n");
-            time.pass(Duration.ofMinutes(1));
+            time.advance(Duration.ofMinutes(1));
             assertThat(authorization(client)).isEqualTo("Bearer secret-2");
         }
     }

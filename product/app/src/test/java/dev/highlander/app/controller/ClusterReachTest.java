@@ -21,27 +21,27 @@ class ClusterReachTest {
     void aSlowProbeCountsAsAnOutageWhileItLastsAndAfterwards() {
         long start = time.nanos();
         reach.start();
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         assertThat(reach.connectedSince()).isEqualTo(start);
 
         CompletableFuture<Void> late = new CompletableFuture<>();
         answer = () -> late;
-        time.pass(Duration.ofSeconds(10));
+        time.advance(Duration.ofSeconds(10));
         long end = time.nanos();
         assertThat(reach.connectedSince()).isEqualTo(end);
         late.complete(null);
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         assertThat(reach.connectedSince()).isEqualTo(end);
     }
 
     @Test
     void aClusterThatStaysSilentIsUnreachableWithinTwoLeases() {
         reach.start();
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         CompletableFuture<Void> late = new CompletableFuture<>();
         answer = () -> late;
 
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         assertThat(reach.trouble()).contains("cannot reach the cluster: no response");
         assertThat(yields).isOne();
 
@@ -54,9 +54,9 @@ class ClusterReachTest {
         reach.start();
         for (int i = 0; i < 10; i++) {
             answer = () -> CompletableFuture.failedFuture(new IllegalStateException("connection refused"));
-            time.pass(Duration.ofSeconds(15));
+            time.advance(Duration.ofSeconds(15));
             answer = () -> CompletableFuture.completedFuture(null);
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
         }
         assertThat(yields).isZero();
     }

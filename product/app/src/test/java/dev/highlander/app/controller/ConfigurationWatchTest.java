@@ -8,6 +8,7 @@ import dev.highlander.app.internal.server.PrivateFiles;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.internal.config.ConfigFiles;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -198,7 +199,8 @@ class ConfigurationWatchTest {
         watch.close();
         HighlanderConfig defaults = Configuration.load(file, Map.of()).config().withoutWorkloads();
         Files.delete(file);
-        watch = watch(new LoadedConfig(defaults, Optional.empty(), List.of()));
+        watch = watch(new LoadedConfig(defaults, Optional.empty(), List.of(), "", LoadedConfig.NO_WORKLOADS,
+                Optional.empty(), ConfigFiles.NONE));
         poll(2);
         assertThat(watch.view()).isEmpty();
         Files.writeString(file, "tenant: other\n" + ONE);
@@ -239,7 +241,7 @@ class ConfigurationWatchTest {
     /** Advances the clock by this many seconds, with one poll of the file in each. */
     private void poll(int times) {
         for (int i = 0; i < times; i++) {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             // A poll sets the next timer when it is done.
             await().until(() -> time.timers() == 1);
         }

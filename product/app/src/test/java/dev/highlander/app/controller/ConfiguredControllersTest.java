@@ -150,7 +150,7 @@ class ConfiguredControllersTest {
         for (String tenant : List.of("red", "blue")) {
             UnservedResources unserved = new UnservedResources(client, tenant, tenant, all, manual, manual.clock());
             unserved.run();
-            manual.pass(UnservedResources.TIMEOUT);
+            manual.advance(UnservedResources.TIMEOUT);
             unserved.run();
             unserved.run();
         }

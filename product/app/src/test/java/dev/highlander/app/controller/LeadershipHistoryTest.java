@@ -23,10 +23,10 @@ class LeadershipHistoryTest {
     @Test
     void leadershipThatWasLostAndTakenAgainIsAFailoverAndItsGapIsTimed() throws IOException {
         history.gained(1);
-        time.pass(Duration.ofSeconds(30));
+        time.advance(Duration.ofSeconds(30));
         time.stepWallClock(Duration.ofHours(-2)); // must not count
         history.lost(1, Loss.EXPIRED);
-        time.pass(Duration.ofMillis(400));
+        time.advance(Duration.ofMillis(400));
         history.gained(2);
 
         assertThat(history.failovers()).isEqualTo(1);
@@ -55,7 +55,7 @@ class LeadershipHistoryTest {
     @Test
     void aTakeoverFromALostLeaderIsAFailoverTimedFromItsLastRenewal() throws IOException {
         history.seen(held("node-b", 4, 12), Duration.ofSeconds(15));
-        time.pass(Duration.ofSeconds(12));
+        time.advance(Duration.ofSeconds(12));
         Predecessor before = history.gained(5).orElseThrow();
         assertThat(before).isEqualTo(new Predecessor("node-b", 4, Duration.ofSeconds(15)));
         assertThat(history.failovers()).as("not yet known").isZero();

@@ -58,7 +58,7 @@ class RaftOwnershipTest {
         for (RaftMember member : all) {
             nodes.put(member.id(), RaftNode.start(RaftConfig.builder(member.id(), all).insecure().bind("127.0.0.1")
                     .dataDir(folder.resolve(member.id())).electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2))
-                    .patience(Duration.ofSeconds(40)).build(), time, InstantSource.system()));
+                    .requestTimeout(Duration.ofSeconds(40)).build(), time, InstantSource.system()));
         }
     }
 

@@ -50,13 +50,13 @@ class WitnessPortTest {
                     .offering(promises.self()).orElseThrow();
             promises.observe("lease", Optional.of(held.with(Field.WITNESSES, held.get(Field.WITNESS_OFFERS))));
             CompletableFuture<Void> retired = listed.retire();
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             assertThat(retired).isNotDone();
 
             if (unlisted) {
                 promises.observe("lease", Optional.of(held));
             }
-            time.pass(unlisted ? Duration.ofSeconds(1) : WitnessPort.RETIREMENT_TIMEOUT);
+            time.advance(unlisted ? Duration.ofSeconds(1) : WitnessPort.RETIREMENT_TIMEOUT);
             assertThat(retired).isDone();
         }
     }

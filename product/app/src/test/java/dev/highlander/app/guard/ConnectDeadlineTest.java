@@ -15,11 +15,11 @@ class ConnectDeadlineTest {
     @Test
     void aRetryGetsOnlyTheRestOfTheTimeout() {
         deadline.limit(CompletableFuture.failedFuture(new IllegalStateException("refused")));
-        time.pass(Duration.ofSeconds(4));
+        time.advance(Duration.ofSeconds(4));
         CompletionStage<String> retry = deadline.limit(new CompletableFuture<>());
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(retry).isNotDone();
-        time.pass(Duration.ofSeconds(1));
+        time.advance(Duration.ofSeconds(1));
         assertThat(retry).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("--timeout");
     }
 
@@ -27,7 +27,7 @@ class ConnectDeadlineTest {
     void aRenewalIsNotLimited() {
         assertThat(deadline.limit(CompletableFuture.completedFuture("read"))).isCompletedWithValue("read");
         CompletionStage<String> renewal = deadline.limit(new CompletableFuture<>());
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         assertThat(renewal).isNotDone();
     }
 }

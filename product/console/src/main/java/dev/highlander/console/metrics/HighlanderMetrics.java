@@ -123,11 +123,6 @@ public final class HighlanderMetrics {
         operations.labelValues(type, name, operation).inc();
     }
 
-    /** Counts an error of a workload whose namespace is not known. */
-    public void error(String type, String name, String errorType) {
-        error(type, name, "", errorType);
-    }
-
     /** Counts an error of a workload. */
     public void error(String type, String name, String namespace, String errorType) {
         errors.labelValues(type, name, namespace, errorType).inc();

@@ -77,14 +77,6 @@ public record DivisionView(String namespace, String name, String strategy, Strin
             givenUp = List.copyOf(givenUp);
             owned = List.copyOf(owned);
         }
-
-        /** A shard that lists all its dead letters, and has no waiting object. */
-        public Shard(String name, String state, boolean draining, String holder, String zone, long epoch, double share,
-                int keys, double load, int capacity, int queued, long processed, long failed, List<String> givenUp,
-                Optional<Instant> heartbeat, long leaseMillis, List<Span> owned) {
-            this(name, state, draining, holder, zone, epoch, share, keys, load, capacity, queued, processed, failed,
-                    givenUp, heartbeat, leaseMillis, owned, givenUp.size(), "", Optional.empty());
-        }
     }
 
     /**

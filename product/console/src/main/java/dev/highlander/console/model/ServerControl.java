@@ -49,20 +49,7 @@ public interface ServerControl {
      * @param capacityProblem why the other servers could not take all its workers; empty if they could
      */
     record Server(String name, boolean self, State state, boolean drainRequested, String version,
-            Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem, String capacityProblem) {
-
-        /** A server whose workers the others could take. */
-        public Server(String name, boolean self, State state, boolean drainRequested, String version,
-                Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem) {
-            this(name, self, state, drainRequested, version, clockOffsetMillis, programs, startProblem, "");
-        }
-
-        /** A server that can start programs. */
-        public Server(String name, boolean self, State state, boolean drainRequested, String version,
-                Optional<Long> clockOffsetMillis, List<Program> programs) {
-            this(name, self, state, drainRequested, version, clockOffsetMillis, programs, "");
-        }
-    }
+            Optional<Long> clockOffsetMillis, List<Program> programs, String startProblem, String capacityProblem) {}
 
     /**
      * A program that has not ended, as far as its server has reported.

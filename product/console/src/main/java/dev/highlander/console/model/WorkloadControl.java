@@ -227,13 +227,7 @@ public interface WorkloadControl {
      */
     record LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
             Optional<Integer> last, Optional<Instant> since, boolean timestamps, Optional<Instant> until,
-            boolean allAttempts) {
-        /** Of one attempt, up to its end. */
-        public LogPart(Optional<String> pod, Optional<String> container, boolean previous, Optional<Integer> tail,
-                Optional<Integer> last, Optional<Instant> since, boolean timestamps) {
-            this(pod, container, previous, tail, last, since, timestamps, Optional.empty(), false);
-        }
-    }
+            boolean allAttempts) {}
 
     /**
      * An open log.

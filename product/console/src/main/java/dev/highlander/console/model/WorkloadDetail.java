@@ -88,11 +88,6 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
      */
     public record Cron(String schedule, String timeZone, boolean suspended, Optional<Instant> next, List<Run> runs,
             Optional<Backlog> backlog) {
-        /** Without a backlog. */
-        public Cron(String schedule, String timeZone, boolean suspended, Optional<Instant> next, List<Run> runs) {
-            this(schedule, timeZone, suspended, next, runs, Optional.empty());
-        }
-
         /** Copies the list. */
         public Cron {
             runs = List.copyOf(runs);
@@ -128,27 +123,10 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
      */
     public record Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt,
             Optional<Instant> finishedAt, String result, String message, String outcome, int attempts,
-            String startedBy, String stoppedBy) {
-        /** Without authors. */
-        public Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt, Optional<Instant> finishedAt,
-                String result, String message, String outcome, int attempts) {
-            this(job, scheduledAt, startedAt, finishedAt, result, message, outcome, attempts, "", "");
-        }
-
-        /** Without a count of attempts. */
-        public Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt, Optional<Instant> finishedAt,
-                String result, String message) {
-            this(job, scheduledAt, startedAt, finishedAt, result, message, result, 0);
-        }
-    }
+            String startedBy, String stoppedBy) {}
 
     /** An exit of the main container, with its cause and its output. */
     public record Exit(String pod, int exitCode, Optional<Instant> at, List<String> log, String message) {
-        /** Without a cause. */
-        public Exit(String pod, int exitCode, Optional<Instant> at, List<String> log) {
-            this(pod, exitCode, at, log, "");
-        }
-
         /** Copies the list. */
         public Exit {
             log = List.copyOf(log);

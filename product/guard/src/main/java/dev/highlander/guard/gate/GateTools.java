@@ -43,28 +43,6 @@ public record GateTools(Path folder) {
                 "--subreaper");
     }
 
-    /**
-     * Installs the gate.
-     *
-     * @deprecated there are no scripts any more; use {@link #install}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void installScripts() throws IOException {
-        install();
-    }
-
-    /**
-     * Installs the gate.
-     *
-     * @deprecated the gate needs no shell; use {@link #install}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void installBash() throws IOException {
-        install();
-    }
-
     /** A word for a shell script. */
     public static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";

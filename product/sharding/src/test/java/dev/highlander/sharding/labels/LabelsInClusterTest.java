@@ -127,7 +127,7 @@ class LabelsInClusterTest {
     /** Waits until every object is assigned to one of these replicas, and each has seen its non-empty share. */
     private void dividedAmong(String... names) {
         await().untilAsserted(() -> {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             Map<String, Set<String>> owned = client.configMaps().withLabel("app", "site").list().getItems().stream()
                     .collect(Collectors.groupingBy(
                             map -> map.getMetadata().getLabels().getOrDefault(NAMES.shard(), "nobody"),
@@ -147,10 +147,10 @@ class LabelsInClusterTest {
         assertThat(replicas.values()).allSatisfy(replica -> assertThat(replica.wrongs).isEmpty());
 
         replica("a").close();
-        time.pass(SHORT.multipliedBy(2));
+        time.advance(SHORT.multipliedBy(2));
         dividedAmong("b", "c");
         await().untilAsserted(() -> {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             assertThat(client.leases().inNamespace("default").withName("a").get()).isNull();
         });
         join("a", SHORT);

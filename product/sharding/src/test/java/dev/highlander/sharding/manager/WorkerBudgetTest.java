@@ -31,7 +31,7 @@ class WorkerBudgetTest {
         assertThat(maxUnavailableWith(3)).contains(1);
         for (int ready = 2; ready > 0; ready--) {
             assertThat(maxUnavailableWith(ready)).contains(3 - ready);
-            time.pass(WorkerBudget.GRACE);
+            time.advance(WorkerBudget.GRACE);
             assertThat(maxUnavailableWith(ready)).contains(4 - ready);
         }
         assertThat(maxUnavailableWith(3)).contains(1);
@@ -45,10 +45,10 @@ class WorkerBudgetTest {
                         .withNewSpec().withNewMaxUnavailable(2).withNewSelector().withMatchLabels(LABELS).endSelector()
                         .endSpec().build());
         other.create();
-        time.pass(WorkerBudget.RESYNC);
+        time.advance(WorkerBudget.RESYNC);
         assertThat(maxUnavailableWith(3)).isEmpty();
         other.delete();
-        time.pass(WorkerBudget.RESYNC);
+        time.advance(WorkerBudget.RESYNC);
         assertThat(maxUnavailableWith(3)).isPresent();
     }
 

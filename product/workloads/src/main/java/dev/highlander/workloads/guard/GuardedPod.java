@@ -59,14 +59,6 @@ public final class GuardedPod {
     }
 
     /**
-     * Makes a guarded pod of a new revision ask for the lease while an old pod still exists, which takes it back if the new program fails. Pods whose
-     * standbys are ready do so anyway; others need it in a rolling update with a surge.
-     */
-    public static void handOverInUpdates(PodSpec pod, Container main) {
-        GuardTemplate.allowHandOver(pod, main);
-    }
-
-    /**
      * How long a pod without standbys must have been ready before a rollout may count it. A container without probes is ready as soon as its gate runs,
      * even if the program then cannot be started.
      *

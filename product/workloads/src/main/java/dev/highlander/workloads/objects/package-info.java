@@ -1,5 +1,5 @@
 /**
- * The rollout of Deployments and StatefulSets, and deprecated adapters to the planner in {@code internal.plan}. Pure.
+ * The rollout of Deployments and StatefulSets. Pure.
  */
 @NullMarked
 package dev.highlander.workloads.objects;

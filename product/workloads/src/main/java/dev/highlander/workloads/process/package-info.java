@@ -1,5 +1,5 @@
 /**
- * The restart counters of a process, and deprecated adapters to the planner in {@code internal.process}. Pure.
+ * The restart counters of a process. Pure.
  */
 @NullMarked
 package dev.highlander.workloads.process;

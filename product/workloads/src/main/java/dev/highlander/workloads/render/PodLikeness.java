@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
@@ -17,7 +16,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +41,6 @@ public record PodLikeness(Map<String, Part> containers, Map<String, String> node
     public record Part(String image, List<String> command, List<String> args, Map<String, JsonNode> env,
             JsonNode envFrom, Map<String, BigDecimal> amounts, Set<String> ports, Map<String, String> mounts,
             String check, JsonNode rights) {}
-
-    /** What the pods say that an object is or has made; nothing of an object without pods. */
-    public static Optional<PodLikeness> ofMain(HasMetadata object) {
-        return PodTemplates.of(object).map(pod -> of(pod.getSpec()));
-    }
 
     /** What the spec says. */
     public static PodLikeness of(PodSpec spec) {

@@ -10,7 +10,6 @@ import dev.highlander.workloads.internal.pipeline.attempt.Attempts;
 import dev.highlander.workloads.internal.pipeline.attempt.Interruptions;
 import dev.highlander.workloads.internal.pipeline.attempt.PodFields;
 import dev.highlander.workloads.render.MarkedObject;
-import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -191,16 +190,6 @@ public record PodFacts(Pod pod) {
     /** The highest epoch that wrote it; zero if none did. */
     public long epoch() {
         return marks().epoch();
-    }
-
-    /** Whether it belongs to a tenant's process of the name: made by us, or by a Go controller that wrote no tenant. */
-    public boolean belongsTo(String tenant, String workload) {
-        return marks().isOf(tenant) && label(Marks.APP).equals(workload);
-    }
-
-    /** Whether an owner reference names the uid, or there is none if the uid is empty. */
-    public boolean ownedBy(String uid) {
-        return marks().ownedBy(uid);
     }
 
     private MarkedObject marks() {

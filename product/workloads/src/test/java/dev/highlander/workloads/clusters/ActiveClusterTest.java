@@ -53,7 +53,7 @@ class ActiveClusterTest {
         b.turn();
         assertThat(west.running()).as("the old ones still end").isFalse();
         for (int i = 0; i < 30; i++) {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             b.turn();
             a.turn();
             assertThat(east.running() && west.running()).isFalse();
@@ -69,7 +69,7 @@ class ActiveClusterTest {
         Controller b = new Controller(west, "b", LossPolicy.WAIT);
         a.turn();
         for (int i = 0; i < 1000; i++) {
-            time.pass(Duration.ofMinutes(10));
+            time.advance(Duration.ofMinutes(10));
             b.turn();
             assertThat(west.running()).isFalse();
         }
@@ -88,7 +88,7 @@ class ActiveClusterTest {
         a.cut = true;
         long seconds = 0;
         while (!west.running()) {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             seconds++;
             a.turn();
             b.turn();
@@ -121,7 +121,7 @@ class ActiveClusterTest {
         a.turn();
         second.cut = true;
         for (int i = 0; i < 500; i++) {
-            time.pass(Duration.ofSeconds(5));
+            time.advance(Duration.ofSeconds(5));
             a.turn();
             second.turn();
             assertThat(east.running()).isTrue();
@@ -147,7 +147,7 @@ class ActiveClusterTest {
             controllers.add(new Controller(place, place.name + "-2", policy));
         }
         for (int step = 0; step < 400; step++) {
-            time.pass(Duration.ofMillis(random.nextInt(1500)));
+            time.advance(Duration.ofMillis(random.nextInt(1500)));
             Controller one = controllers.get(random.nextInt(controllers.size()));
             switch (random.nextInt(40)) {
                 case 0 -> one.cut = !one.cut;
@@ -172,7 +172,7 @@ class ActiveClusterTest {
             each.asleep = false;
         });
         for (int i = 0; i < 400; i++) {
-            time.pass(Duration.ofSeconds(1));
+            time.advance(Duration.ofSeconds(1));
             controllers.forEach(Controller::turn);
             assertThat(east.running() && west.running()).as("%s at the end", what).isFalse();
         }

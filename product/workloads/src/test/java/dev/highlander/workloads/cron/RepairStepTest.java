@@ -252,7 +252,7 @@ class RepairStepTest {
     private void recordAttempt(Job of, RunResult result) {
         Attempt attempt = new Attempt(of.getMetadata().getUid(), "pod", "main", model.now.toString(),
                 model.now.toString(),
-                result, result == RunResult.Succeeded ? Attempt.Cause.None : Attempt.Cause.Evicted, 0, "", "");
+                result, result == RunResult.Succeeded ? Attempt.Cause.None : Attempt.Cause.Evicted, 0, "", "", "");
         of.setMetadata(JobAttempts.with(of, Stream.of(attempt)).getMetadata());
     }
 }

@@ -168,7 +168,7 @@ class ScriptRunnerTest {
         }
         List<String> commands = List.of("(exit 7) | cat", ": >went-on");
 
-        assertThat(start(new Script(commands, "sh"), nodeSignalsAll).waitFor()).isEqualTo(7);
+        assertThat(start(new Script(commands, "sh", Optional.empty()), nodeSignalsAll).waitFor()).isEqualTo(7);
         assertThat(folder.resolve("went-on")).doesNotExist();
         assertThat(start(new Script(commands, "sh", Optional.of(false)), nodeSignalsAll).waitFor()).isZero();
     }

@@ -3,7 +3,6 @@ package dev.highlander.controlplane.apiserver.admission;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
-import dev.highlander.controlplane.apiserver.access.Decision;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
@@ -35,11 +34,6 @@ public final class NodeRestriction implements AdmissionStep {
     private static final int DNS_PORT = 53;
 
     private final Authorizer authorizer;
-
-    /** Allows tokens only for the audiences that their pod names. */
-    public NodeRestriction() {
-        this((_, _) -> Decision.deny(""));
-    }
 
     /** Also allows tokens for the audiences that the authorizer grants. */
     public NodeRestriction(Authorizer authorizer) {

@@ -46,17 +46,6 @@ public final class RemoteApis implements AutoCloseable {
     private final ServiceResolver addresses;
     private final RemoteClients clients;
 
-    /**
-     * Creates the proxy without connecting.
-     *
-     * @param store holds the APIServices
-     * @param addresses resolves Services to endpoints
-     * @param own the front-proxy certificate; if null, most servers ignore the user headers
-     */
-    public RemoteApis(Store store, ServiceResolver addresses, @Nullable Credential own) {
-        this(store, addresses, new RemoteClients(own));
-    }
-
     /** Creates a proxy whose certificate can be rotated; see {@link RemoteClients#renewing}. */
     public static RemoteApis renewing(Store store, ServiceResolver addresses, Supplier<Optional<Credential>> own) {
         return new RemoteApis(store, addresses, RemoteClients.renewing(own));

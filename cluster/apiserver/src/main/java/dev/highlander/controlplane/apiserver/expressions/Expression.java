@@ -5,7 +5,6 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,15 +32,6 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
         FailedException(String message, Throwable cause) {
             super(message, cause);
         }
-    }
-
-    /**
-     * Evaluates the expression.
-     *
-     * @throws FailedException on an error; the budget shows whether it was exhausted
-     */
-    Object evaluate(Map<String, Object> variables, CostBudget budget) throws FailedException {
-        return evaluate(name -> Optional.ofNullable(variables.get(name)), budget);
     }
 
     /** As {@link #evaluate(Map, CostBudget)}, with variables that are looked up when they are needed. */

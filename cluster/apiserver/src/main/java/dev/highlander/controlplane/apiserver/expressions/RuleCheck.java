@@ -32,9 +32,9 @@ final class RuleCheck {
         this.problems = problems;
     }
 
-    void check(ValidationRules.Node root, ObjectNode object, @Nullable ObjectNode old, boolean ratchet) {
+    void check(ValidationRules.Node root, ObjectNode object, @Nullable ObjectNode old) {
         Correlation whole = new Correlation(root.schema(), object, old);
-        value(root, whole, ratchet ? whole : null, FieldPath.ROOT);
+        value(root, whole, whole, FieldPath.ROOT);
     }
 
     /** A default value must pass the rules both as an unchanged value and as a new one. */

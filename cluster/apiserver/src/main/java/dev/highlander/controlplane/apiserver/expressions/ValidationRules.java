@@ -82,14 +82,7 @@ public final class ValidationRules {
      */
     public void validate(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         if (any) {
-            new RuleCheck(problems).check(root(), object, old, true);
-        }
-    }
-
-    /** Like {@link #validate}, but unchanged values count too. */
-    public void validateWithoutRatcheting(ObjectNode object, ObjectNode old, Problems problems) {
-        if (any) {
-            new RuleCheck(problems).check(root(), object, old, false);
+            new RuleCheck(problems).check(root(), object, old);
         }
     }
 

@@ -76,16 +76,6 @@ public final class FlowControl {
     }
 
     /**
-     * Waits until a request from a remote address is admitted.
-     *
-     * @deprecated use {@link #enter(User, Exchange, RequestInfo)}, which supports local callers and background priority
-     */
-    @Deprecated
-    public Runnable enter(User user, String address, RequestInfo request) {
-        return enter(user, new Exchange.Peer(address, null, null), null, request);
-    }
-
-    /**
      * Waits until a request is admitted.
      *
      * @return the action that releases its seat, to be run after the response

@@ -18,15 +18,4 @@ public record Subresource(String name, Set<Verb> verbs, String response, GroupVe
     public static final String SCALE = "scale";
     /** The pod subresources that update otherwise immutable parts of the spec. */
     public static final Set<String> PARTS = Set.of("ephemeralcontainers", "resize");
-
-    /**
-     * Whether discovery lists it.
-     *
-     * @deprecated discovery lists every subresource
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean announced() {
-        return true;
-    }
 }

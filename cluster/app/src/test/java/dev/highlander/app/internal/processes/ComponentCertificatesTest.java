@@ -136,7 +136,7 @@ class ComponentCertificatesTest {
 
         for (int runs : List.of(2, 3)) {
             int timers = time.timers();
-            time.pass(Duration.ofHours(12));
+            time.advance(Duration.ofHours(12));
             // A run sets the next timer only after its last renewal.
             await().atMost(LONG).until(() -> working.get() == runs && time.timers() >= timers);
         }
@@ -145,13 +145,13 @@ class ComponentCertificatesTest {
 
     private void reachTheLastMonth() {
         time.stepWallClock(ALMOST_A_YEAR);
-        time.pass(Duration.ofHours(12));
+        time.advance(Duration.ofHours(12));
     }
 
     /** Requests fail while the connection is replaced. */
     private void awaitLater(KubernetesClient client, Instant first) {
         await().atMost(LONG).ignoreExceptions().until(() -> {
-            time.pass(Duration.ofMinutes(1));
+            time.advance(Duration.ofMinutes(1));
             return presented(client).isAfter(first.plus(Duration.ofDays(300)));
         });
     }

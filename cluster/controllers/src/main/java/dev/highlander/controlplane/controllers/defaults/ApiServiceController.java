@@ -34,12 +34,7 @@ public final class ApiServiceController implements ControlLoop {
      * @param address an IPv4 address
      * @param service the Service's cluster IP, by convention the first of the range
      */
-    public record Place(String node, String address, int port, String service) {
-        /** Uses the default service IP range. */
-        public Place(String node, String address, int port) {
-            this(node, address, port, "10.96.0.1");
-        }
-    }
+    public record Place(String node, String address, int port, String service) {}
 
     /** Creates the controller without starting it. */
     public ApiServiceController(ClusterView view, Place place) {

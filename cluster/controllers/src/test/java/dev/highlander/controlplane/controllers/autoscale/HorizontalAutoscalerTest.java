@@ -52,7 +52,8 @@ class HorizontalAutoscalerTest {
     }
 
     private final SystemTime time = new SystemTime("autoscaler-test");
-    private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults().reaching(new BusyNode()));
+    private final TestCluster cluster = TestCluster
+            .start(TestCluster.Options.defaults().withNodeStreams(new BusyNode()));
     private final KubernetesClient client = cluster.client();
     private final Informers informers = new Informers();
     private final ClusterView view = new ClusterView(client, informers, time, InstantSource.system());

@@ -62,7 +62,7 @@ class PagedDeletionTest {
             if (exchange.method().equals("DELETE")) {
                 deletes.add(String.valueOf(exchange.header("Priority")));
             } else if (compacting) {
-                cluster.forgetHistory();
+                cluster.compact();
             }
             cluster.handler().handle(exchange);
         }, new TrustedUser("controller", List.of("system:masters")));

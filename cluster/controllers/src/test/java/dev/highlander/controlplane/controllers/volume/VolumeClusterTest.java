@@ -59,7 +59,7 @@ class VolumeClusterTest {
 
     private static void eventually(ThrowingRunnable check) {
         Waits.eventually(() -> {
-            TIME.pass(Duration.ofMillis(50));
+            TIME.advance(Duration.ofMillis(50));
             check.run();
         });
     }

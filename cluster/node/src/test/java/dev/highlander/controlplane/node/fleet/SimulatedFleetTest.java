@@ -116,7 +116,7 @@ class SimulatedFleetTest {
         create("steady", pod -> pod);
         String version = awaitPod("steady", pod -> main(pod).getReady()).getMetadata().getResourceVersion();
         fleet.close();
-        time.pass(Duration.ofHours(1));
+        time.advance(Duration.ofHours(1));
 
         fleet = run(new Simulation(List.of(new NodeGroup("simulated", 2, Simulation.CAPACITY, 0, Map.of(), List.of()),
                 new NodeGroup("new", 1, Simulation.CAPACITY, 0, Map.of("a", "b"), List.of())), List.of()));
@@ -176,7 +176,7 @@ class SimulatedFleetTest {
     /** A reconciliation writes the status before it sets its timer, which a jump in between would delay for ever. */
     private void pass(Duration span) {
         await().atMost(BOUND).pollInterval(Duration.ofMillis(5)).until(fleet::isIdle);
-        time.pass(span);
+        time.advance(span);
     }
 
     /** Advances the clock until the condition holds. */

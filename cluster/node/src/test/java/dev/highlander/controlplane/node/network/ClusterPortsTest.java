@@ -39,7 +39,7 @@ class ClusterPortsTest {
     private final SystemTime time = new SystemTime("cluster-ports");
     @AutoClose
     private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults()
-            .serving(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size())));
+            .withServiceAddresses(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size())));
     private final String apiAddress = RefusedNetworkTest.service(cluster, "kubernetes", "ClusterIP", Ports.next())
             .getSpec().getClusterIP();
 

@@ -110,7 +110,7 @@ class ForwarderTest {
         for (int i = 0; i < 5; i++) {
             assertThat(backends.choose(client).getFirst()).isEqualTo(first);
         }
-        time.pass(Duration.ofMinutes(1));
+        time.advance(Duration.ofMinutes(1));
         assertThat(List.of(backends.choose(client).getFirst(), backends.choose(client).getFirst()))
                 .doesNotHaveDuplicates();
         backends.set(all, Duration.ZERO);

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,42 +104,6 @@ public final class Cluster {
     /** The preferred affinity and anti-affinity terms of placed pods. */
     public TermTallies<AffinityPreference> preferredTerms() {
         return wishes;
-    }
-
-    /**
-     * A copy of {@link #nearTerms} for all namespaces.
-     *
-     * @deprecated looks at every pod; use {@link #nearTerms}
-     */
-    @Deprecated
-    public Tallies<AffinityTerm> near() {
-        return tally(PodDemands::near);
-    }
-
-    /**
-     * A copy of {@link #apartTerms} for all namespaces.
-     *
-     * @deprecated looks at every pod; use {@link #apartTerms}
-     */
-    @Deprecated
-    public Tallies<AffinityTerm> apart() {
-        return tally(PodDemands::apart);
-    }
-
-    /**
-     * A copy of {@link #preferredTerms} for all namespaces.
-     *
-     * @deprecated looks at every pod; use {@link #preferredTerms}
-     */
-    @Deprecated
-    public Tallies<AffinityPreference> wishes() {
-        return tally(PodDemands::wishes);
-    }
-
-    private <T> Tallies<T> tally(Function<PodDemands, List<T>> terms) {
-        Tallies<T> all = new Tallies<>();
-        pods.values().forEach(one -> terms.apply(one.pod.demands()).forEach(term -> all.add(term, one.node)));
-        return all;
     }
 
     /** The labels of a namespace; none when it is not known. */

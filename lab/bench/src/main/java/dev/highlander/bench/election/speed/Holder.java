@@ -4,10 +4,10 @@ import dev.highlander.bench.election.OpenedStore;
 import dev.highlander.bench.election.StoreAddress;
 import dev.highlander.ownership.BatchCounts;
 import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
-import dev.highlander.ownership.Ownerships;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -73,20 +73,20 @@ final class Holder implements OwnershipListener {
         OpenedStore store = address.equals(MEMORY)
                 ? new OpenedStore(new InProcessLeaseStore(time), () -> {})
                 : StoreAddress.parse(address).open(ttl, time);
-        Ownerships ownerships = Ownerships.over(store.store(), time).as("holder").with(config -> config.ttl(ttl))
+        LeaseManager leases = LeaseManager.over(store.store(), time).as("holder").with(config -> config.ttl(ttl))
                 .open();
         Holder holder = new Holder();
         for (int i = 0; i < count; i++) {
-            ownerships.announce(arguments[0] + i, holder);
+            leases.campaign(arguments[0] + i, holder);
         }
         String line;
         while ((line = in.readLine()) != null) {
             if (line.equals(END)) {
-                ownerships.close();
+                leases.close();
                 break;
             }
             if (line.equals(COUNT)) {
-                BatchCounts sent = ownerships.counts();
+                BatchCounts sent = leases.counts();
                 out.println(new Count(holder.held.get(), holder.changes.get(), sent.batches(), sent.steps()).line());
                 out.flush();
             }

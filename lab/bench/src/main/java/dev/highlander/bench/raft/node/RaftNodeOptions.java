@@ -154,7 +154,7 @@ public record RaftNodeOptions(String id, List<RaftMember> members, @Nullable Pat
             builder.electionTimeout(election.shortest(), election.longest());
         }
         if (patience != null) {
-            builder.patience(patience);
+            builder.requestTimeout(patience);
         }
         return builder.build();
     }

@@ -16,14 +16,14 @@ class NodeClocksTest {
         ManualTime machine = new ManualTime();
         DriftingTime time = new DriftingTime(machine);
         long start = time.nanos();
-        machine.pass(Duration.ofSeconds(1));
+        machine.advance(Duration.ofSeconds(1));
         assertThat(time.nanos() - start).isEqualTo(1_000_000_000);
         time.drift(1.5);
         assertThat(time.nanos() - start).isEqualTo(1_000_000_000);
-        machine.pass(Duration.ofSeconds(2));
+        machine.advance(Duration.ofSeconds(2));
         assertThat(time.nanos() - start).isEqualTo(4_000_000_000L);
         time.drift(0.5);
-        machine.pass(Duration.ofSeconds(2));
+        machine.advance(Duration.ofSeconds(2));
         assertThat(time.nanos() - start).isEqualTo(5_000_000_000L);
         assertThat(time.onMachine(time.nanos())).isEqualTo(machine.nanos());
         assertThat(time.onMachine(time.nanos() + 500)).isEqualTo(machine.nanos() + 1_000);
@@ -36,9 +36,9 @@ class NodeClocksTest {
         time.drift(0.5);
         AtomicBoolean rang = new AtomicBoolean();
         time.after(Duration.ofSeconds(1), () -> rang.set(true));
-        machine.pass(Duration.ofMillis(1_999));
+        machine.advance(Duration.ofMillis(1_999));
         assertThat(rang).isFalse();
-        machine.pass(Duration.ofMillis(1));
+        machine.advance(Duration.ofMillis(1));
         assertThat(rang).isTrue();
     }
 

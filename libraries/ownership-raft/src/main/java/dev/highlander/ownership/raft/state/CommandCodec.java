@@ -213,7 +213,7 @@ public final class CommandCodec {
                 Wire.holder(out, release.holder());
                 out.writeLong(release.epoch().value());
                 Wire.text(out, release.successor());
-                out.writeLong(release.courtesy().toNanos());
+                out.writeLong(release.successorGracePeriod().toNanos());
             }
             case LeaseRequest.Read ignored -> {
             }

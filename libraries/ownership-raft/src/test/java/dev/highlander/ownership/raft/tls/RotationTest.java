@@ -109,7 +109,7 @@ class RotationTest {
     private void start(String id) throws IOException {
         RaftConfig config = RaftConfig.builder(id, members).bind("127.0.0.1").dataDir(folder.resolve(id))
                 .tls(TlsFiles.in(folder.resolve("tls-" + id)))
-                .electionTimeout(Duration.ofMillis(500), Duration.ofMillis(1000)).patience(BOUND).build();
+                .electionTimeout(Duration.ofMillis(500), Duration.ofMillis(1000)).requestTimeout(BOUND).build();
         nodes.put(id, RaftNode.start(config, time, InstantSource.system()));
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -317,7 +318,7 @@ class ImportCommandTest {
     /** The lines that a job's script has printed when it ends, and its exit code, joined by slashes. */
     private String execute(JsonNode job, String scheduledTime) throws IOException, InterruptedException {
         Script script = new Script(job.at("/script/commands").valueStream().map(JsonNode::asText).toList(),
-                job.at("/script/shell").asText());
+                job.at("/script/shell").asText(), Optional.empty());
         Path output = folder.resolve("output");
         ProcessBuilder builder = new ProcessBuilder(
                 Stream.concat(script.command().stream(), script.args().stream()).toList())

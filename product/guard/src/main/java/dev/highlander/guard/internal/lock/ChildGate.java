@@ -1,6 +1,5 @@
 package dev.highlander.guard.internal.lock;
 
-import dev.highlander.guard.gate.Subreaper;
 import dev.highlander.guard.internal.NativeGate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,8 +67,6 @@ public final class ChildGate extends GateProcess {
         }
     }
 
-    // Subreaper is deprecated as API; a JVM without a supervisor still needs it.
-    @SuppressWarnings("deprecation")
     @Override
     void start(Path argumentsFile) throws IOException {
         Subreaper.adoptOrphans();

@@ -125,17 +125,6 @@ public final class ProcessRuntime implements ContainerRuntime {
                 HostOptions.NONE));
     }
 
-    /**
-     * Like the other overloads, and hides a directory from containers, except for their own files and volumes. Hiding
-     * needs mount namespaces.
-     *
-     * @param hidden an existing directory that is or contains {@code directory}
-     */
-    public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden)
-            throws IOException, InterruptedException {
-        return open(directory, clock, podRange, hidden, HostOptions.NONE);
-    }
-
     /** The same with options for host programs, whose type is no API. */
     public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden,
             HostOptions host) throws IOException, InterruptedException {

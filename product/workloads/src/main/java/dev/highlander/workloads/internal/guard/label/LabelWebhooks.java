@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Responds to the AdmissionReviews of the webhooks for pods, their owners and workloads. Callers are
  * not authenticated, so all that they can cause has a limit. Thread-safe.
  */
-public class LabelWebhooks {
+public final class LabelWebhooks {
     /** The path of 0.6.0's webhook for images, which may still be registered during an upgrade. It allows everything but an invalid workload. */
     public static final String IMAGES_PATH = "/images";
 

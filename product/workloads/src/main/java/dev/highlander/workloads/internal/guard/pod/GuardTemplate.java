@@ -121,7 +121,7 @@ public final class GuardTemplate {
     }
 
     /** Lets the agent of a guarded pod have the kubelet stop the main container, so that the pod can hand over and stay. */
-    public static void allowHandOver(PodSpec pod, Container main) {
+    private static void allowHandOver(PodSpec pod, Container main) {
         setVariable(pod, Variable.GUARD_HAND_OVER_MILLIS, Long.toString(GatedProbes.allowHandOver(main).toMillis()));
     }
 

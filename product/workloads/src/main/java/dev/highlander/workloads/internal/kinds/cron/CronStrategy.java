@@ -118,13 +118,12 @@ public final class CronStrategy implements KindStrategy {
         return details;
     }
 
-    /** What a CronJob shows by itself. {@link CronHealth} judges the runs of one that the leader schedules. */
-    public static ObjectStatus status(CronJob cron, List<Pod> pods) {
-        return status(cron, pods, Optional.empty());
-    }
-
-    /** The Jobs show {@code activeRuns} before the CronJob's status does, which only a leader updates. */
-    private static ObjectStatus status(CronJob cron, List<Pod> pods, Optional<Integer> activeRuns) {
+    /**
+     * What a CronJob shows by itself. {@link CronHealth} judges the runs of one that the leader schedules.
+     *
+     * @param activeRuns from the Jobs, which show them before the CronJob's status does
+     */
+    public static ObjectStatus status(CronJob cron, List<Pod> pods, Optional<Integer> activeRuns) {
         CronJobStatus status = requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
         int active = activeRuns.orElse(status.getActive().size());
         boolean running = active > 0;

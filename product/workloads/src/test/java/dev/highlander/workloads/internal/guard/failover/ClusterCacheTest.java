@@ -100,7 +100,7 @@ class ClusterCacheTest {
         if (written) {
             cache.invalidate();
         } else {
-            time.pass(ClusterCache.FRESH);
+            time.advance(ClusterCache.FRESH);
         }
 
         assertThat(cache.usersOf(DISK, "lost")).hasSize(1);

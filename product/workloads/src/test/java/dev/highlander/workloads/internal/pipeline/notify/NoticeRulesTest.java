@@ -184,7 +184,7 @@ class NoticeRulesTest {
     private void succeedWith(String line) {
         String time = Instant.ofEpochSecond(now).toString();
         runs.add(run(now, RunResult.Succeeded).withAttempts(List.of(new Attempt("id", "pod", "main", time, time,
-                RunResult.Succeeded, Attempt.Cause.ExitCode, 0, "", time + " " + line + "\n"))));
+                RunResult.Succeeded, Attempt.Cause.ExitCode, 0, "", time + " " + line + "\n", ""))));
     }
 
     private List<NoticeType> after(long seconds, Health health) {

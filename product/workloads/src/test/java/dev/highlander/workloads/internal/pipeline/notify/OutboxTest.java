@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxTest {
     private static final Receiver CHAT = new Receiver("ops", MessageFormat.slack, Optional.empty(), Optional.of("URL"),
-            false, Optional.empty());
+            false, Optional.empty(), Optional.empty());
     private static final int DAY = 86_400;
 
     @ParameterizedTest
@@ -82,7 +82,7 @@ class OutboxTest {
     @Test
     void afterAnOutageOnlyTheNewestPingOfEachJobIsSent() {
         Receiver ping = new Receiver("check", MessageFormat.ping, Optional.empty(), Optional.of("URL"), true,
-                Optional.empty());
+                Optional.empty(), Optional.empty());
         Outbox outbox = Outbox.EMPTY;
         for (long now = 0; now < 6000; now += 600) {
             Notice success = Notice.of(NoticeType.RunSucceeded, "cronjob/default/job-1", now, "succeeded", "");

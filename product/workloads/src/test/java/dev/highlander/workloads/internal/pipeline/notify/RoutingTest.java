@@ -60,6 +60,6 @@ class RoutingTest {
     }
 
     private static Receiver receiver(String name, MessageFormat format, Optional<List<String>> workloads) {
-        return new Receiver(name, format, Optional.empty(), Optional.of("URL"), false, workloads);
+        return new Receiver(name, format, Optional.empty(), Optional.of("URL"), false, workloads, Optional.empty());
     }
 }

@@ -85,7 +85,7 @@ class RunRetentionTest {
         String time = Instant.EPOCH.plusSeconds(number).plusNanos(1).toString();
         return new RecordedRun(name, time, time, time, result, message, 7, IntStream.range(0, 7)
                 .mapToObj(i -> new Attempt(number + "/" + i, name, "main", time, time, result, Attempt.Cause.ExitCode,
-                        1, message, output))
+                        1, message, output, ""))
                 .toList());
     }
 }

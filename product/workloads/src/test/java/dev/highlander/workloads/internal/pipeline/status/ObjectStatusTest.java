@@ -1,10 +1,14 @@
-package dev.highlander.workloads.objects;
+package dev.highlander.workloads.internal.pipeline.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.kinds.cron.CronStrategy;
+import dev.highlander.workloads.internal.pipeline.plan.Plan;
+import dev.highlander.workloads.objects.StuckPods;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
@@ -12,14 +16,12 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // the adapters reach the planner that the controller uses
-class ObjectReportTest {
+class ObjectStatusTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 
     @Test
@@ -82,8 +84,10 @@ class ObjectReportTest {
     }
 
     private static WorkloadStatus report(HasMetadata main, Pod... pods) {
-        return ObjectReport.status(new Decision.Settled(), new Observation(Optional.of(main), List.of(pods), false,
-                Duration.ZERO, Duration.ofMinutes(5)), 2, WorkloadStatus.UNKNOWN, NOW);
+        ObjectStatus status = main instanceof CronJob cron
+                ? CronStrategy.status(cron, List.of(pods), Optional.empty())
+                : ReplicaStatus.of(main, List.of(pods), pod -> new PodFacts(pod).lastError(), false, Optional.empty());
+        return status.status(Plan.IN_SYNC, Optional.empty(), 2, WorkloadStatus.UNKNOWN, NOW);
     }
 
     private static Deployment deployment(int wanted, int seen, int pods, int ready, int upToDate) {
