@@ -78,6 +78,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Needed to compile the benchmarks of 0.10.0. -->
+    <dependency>
+      <groupId>org.openjdk.jmh</groupId>
+      <artifactId>jmh-core</artifactId>
+      <version>1.37</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Optional in highlander-operator; needed to compile the release. -->
     <dependency>
       <groupId>io.javaoperatorsdk</groupId>

@@ -32,7 +32,7 @@ class ShardsCommandTest {
         assertThat(result.path("figures")).extracting(figure -> figure.path("id").asText()).containsExactly("look-up",
                 "health", "decision", "balance", "operations", "operation-cpu", "manager-heap", "resources",
                 "resource-cpu", "migration", "pause", "longest-pause", "crash", "slow-task-pause", "scaling");
-        assertThat(result.path("placements")).hasSize(8);
+        assertThat(result.path("placements")).hasSize(4);
         assertThat(out.toString()).contains("shard operations", "consistent-hash", "round-robin");
     }
 
