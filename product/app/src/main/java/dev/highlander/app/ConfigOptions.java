@@ -87,7 +87,7 @@ public final class ConfigOptions {
     String logLevel;
 
     /**
-     * The same with more options.
+     * Reads the configuration: these options, this process's environment, and a file.
      *
      * @param file the file, or null for the default location
      * @param more the values of other options, by flag; this class's options override them

@@ -37,7 +37,13 @@ public final class ControllerPods {
      */
     public record SecretKey(String secret, String key) {}
 
-    /** The same, but of several sets of controllers it takes the only one whose tenant is among {@code likelyTenants}. */
+    /**
+     * The running pods of one tenant's controllers, the ready ones first. Of several sets of controllers, it takes the
+     * only one whose tenant is among {@code likelyTenants}.
+     *
+     * @param namespace where to look; if absent everywhere, or in the context's namespace if that is forbidden
+     * @throws UserError if there are none, or those of several tenants or namespaces
+     */
     public static List<Pod> find(KubernetesClient client, Optional<String> namespace, Optional<String> tenant,
             Supplier<Set<String>> likelyTenants) {
         Optional<String> searched = namespace;

@@ -33,15 +33,23 @@ public final class Clusters {
     private Clusters() {}
 
     /**
-     * The same for a process whose lease has another duration than the default.
+     * Creates a client and checks the connection.
      *
+     * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
      * @param lease within which a dead connection is noticed
+     * @throws UserError if no cluster is configured, or it does not respond
      */
     public static KubernetesClient connect(HighlanderConfig.Cluster cluster, Duration lease) {
         return connect(cluster, Optional.empty(), lease);
     }
 
-    /** The same with another context than the kubeconfig's current one, if one is given. */
+    /**
+     * Creates a client and checks the connection.
+     *
+     * @param kubeconfig the file; empty for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @param context empty for the kubeconfig's current one
+     * @throws UserError if no cluster is configured, or it does not respond
+     */
     public static KubernetesClient connect(HighlanderConfig.Cluster cluster, Optional<String> context) {
         return connect(cluster, context, ElectorConfig.DEFAULT_TTL);
     }
@@ -61,7 +69,13 @@ public final class Clusters {
         return client;
     }
 
-    /** The same with another context than the kubeconfig's current one, if one is given. */
+    /**
+     * Creates a client and checks the connection.
+     *
+     * @param kubeconfig the file; empty for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @param context empty for the kubeconfig's current one
+     * @throws UserError if no cluster is configured, or it does not respond
+     */
     public static KubernetesClient connect(Optional<Path> kubeconfig, Optional<String> context) {
         return connect(kubeconfig, context, ElectorConfig.DEFAULT_TTL);
     }

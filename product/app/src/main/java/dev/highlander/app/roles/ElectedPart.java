@@ -51,7 +51,11 @@ public final class ElectedPart implements AutoCloseable {
                 announce);
     }
 
-    /** The same with another TTL than the default. */
+    /**
+     * The same with a given TTL, for clients that are not made from a configuration alone.
+     *
+     * @param connector creates the component's client, which must send the given headers with each request
+     */
     public static ElectedPart start(String lease, Duration ttl, String id, KubernetesClient client,
             Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
             TimeSource time, InstantSource clock, Consumer<String> announce) {

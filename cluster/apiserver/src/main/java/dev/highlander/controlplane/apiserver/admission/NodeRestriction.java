@@ -35,7 +35,7 @@ public final class NodeRestriction implements AdmissionStep {
 
     private final Authorizer authorizer;
 
-    /** Also allows tokens for the audiences that the authorizer grants. */
+    /** Allows tokens for the audiences that their pod names, and for those that the authorizer grants. */
     public NodeRestriction(Authorizer authorizer) {
         this.authorizer = authorizer;
     }

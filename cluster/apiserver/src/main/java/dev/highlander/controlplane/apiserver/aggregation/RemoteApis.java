@@ -46,7 +46,13 @@ public final class RemoteApis implements AutoCloseable {
     private final ServiceResolver addresses;
     private final RemoteClients clients;
 
-    /** Creates a proxy whose certificate can be rotated; see {@link RemoteClients#renewing}. */
+    /**
+     * Creates the proxy without connecting.
+     *
+     * @param store holds the APIServices
+     * @param addresses resolves Services to endpoints
+     * @param own the front-proxy certificate, which can be rotated; see {@link RemoteClients#renewing}
+     */
     public static RemoteApis renewing(Store store, ServiceResolver addresses, Supplier<Optional<Credential>> own) {
         return new RemoteApis(store, addresses, RemoteClients.renewing(own));
     }

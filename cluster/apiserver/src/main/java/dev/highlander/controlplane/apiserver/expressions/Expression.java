@@ -34,7 +34,11 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
         }
     }
 
-    /** As {@link #evaluate(Map, CostBudget)}, with variables that are looked up when they are needed. */
+    /**
+     * Evaluates the expression, and looks each variable up when it is needed.
+     *
+     * @throws FailedException on an error; the budget shows whether it was exhausted
+     */
     Object evaluate(CelVariableResolver variables, CostBudget budget) throws FailedException {
         try {
             return program.trace(variables, budget);

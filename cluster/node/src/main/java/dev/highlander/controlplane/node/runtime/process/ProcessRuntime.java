@@ -125,7 +125,12 @@ public final class ProcessRuntime implements ContainerRuntime {
                 HostOptions.NONE));
     }
 
-    /** The same with options for host programs, whose type is no API. */
+    /**
+     * Like the other overloads, with options for host programs. It also hides a directory from containers, except for
+     * their own files and volumes. Hiding needs mount namespaces.
+     *
+     * @param hidden an existing directory that is or contains {@code directory}
+     */
     public static ProcessRuntime open(Path directory, InstantSource clock, Optional<AddressRange> podRange, Path hidden,
             HostOptions host) throws IOException, InterruptedException {
         return begin(
