@@ -247,22 +247,6 @@ rules:
   - apiGroups: ["highlander.plexobject.io"]
     resources: ["workloadprocesses/finalizers","workloadcronjobs/finalizers","workloadservices/finalizers","workloadpersistents/finalizers"]
     verbs: ["update"]
-  # For older controllers, during an upgrade or a rollback.
-  - apiGroups: [""]
-    resources: ["services"]
-    verbs: ["update"]
-  # For older controllers, during an upgrade or a rollback.
-  - apiGroups: ["apps"]
-    resources: ["deployments","statefulsets"]
-    verbs: ["update"]
-  # For older controllers, during an upgrade or a rollback.
-  - apiGroups: ["batch"]
-    resources: ["cronjobs"]
-    verbs: ["update"]
-  # For older controllers, during an upgrade or a rollback.
-  - apiGroups: [""]
-    resources: ["events"]
-    verbs: ["get"]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -15,16 +15,15 @@ rules:
     resources: ["pods"]
     verbs: ["get", "list", "watch", "create", "patch", "delete"]
   # What the cluster's own controllers carry workloads out by: services, persistent sets, cron jobs.
-  # "update" is for older controllers, which still run during an upgrade or a rollback.
   - apiGroups: [""]
     resources: ["services"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
   - apiGroups: ["apps"]
     resources: ["deployments", "statefulsets"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
   - apiGroups: ["batch"]
     resources: ["cronjobs"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
   # The leader starts, replaces and prunes the runs of cron jobs.
   - apiGroups: ["batch"]
     resources: ["jobs"]

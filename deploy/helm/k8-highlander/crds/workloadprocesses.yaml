@@ -4096,11 +4096,11 @@ spec:
                       items:
                         type: string
                         maxLength: 65536
-                      description: The pods that still have the Bash gate of version 0.2.0.
+                      description: The pods that have the guard of version 0.2.0 or 0.3.0, which the controller does not replace.
                     remedy:
                       type: string
                       maxLength: 65536
-                      description: How to give those pods the current gate.
+                      description: How to give those pods the current guard.
                     protection:
                       type: string
                       maxLength: 65536

@@ -128,14 +128,6 @@ write:
     rule: {apiGroups: [batch], resources: [cronjobs/finalizers], verbs: [update]}
   - for: owner references under OwnerReferencesPermissionEnforcement
     rule: {apiGroups: [highlander.plexobject.io], resources: [workloadprocesses/finalizers, workloadcronjobs/finalizers, workloadservices/finalizers, workloadpersistents/finalizers], verbs: [update]}
-  - for: older controllers, during an upgrade or a rollback
-    rule: {apiGroups: [""], resources: [services], verbs: [update]}
-  - for: older controllers, during an upgrade or a rollback
-    rule: {apiGroups: [apps], resources: [deployments, statefulsets], verbs: [update]}
-  - for: older controllers, during an upgrade or a rollback
-    rule: {apiGroups: [batch], resources: [cronjobs], verbs: [update]}
-  - for: older controllers, during an upgrade or a rollback
-    rule: {apiGroups: [""], resources: [events], verbs: [get]}
 
 # In the tenant's namespace.
 tenant:

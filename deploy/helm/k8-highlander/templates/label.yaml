@@ -38,8 +38,6 @@ spec:
 {{- $_ := set $object.metadata.annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" $.Release.Namespace $service) }}
 {{- end }}
 {{- if hasPrefix "workloads." $webhook.name }}
-{{- /* During an upgrade, a controller of 0.7.0 allows everything on this path. On any other it would reject every workload. */}}
-{{- $_ := set $webhook.clientConfig.service "path" "/images" }}
 {{- $unlabelled := ternary (printf "request.namespace == '%s'" $group.namespace) "true" (not $.Values.allNamespaces) }}
 {{- $own := printf "has(object.metadata.labels) && '%[1]s' in object.metadata.labels ? object.metadata.labels['%[1]s'] == '%[2]v' : %[3]s" "highlander.plexobject.io/tenant" $group.tenant $unlabelled }}
 {{- $_ := set $webhook "matchConditions" (append $webhook.matchConditions (dict "name" "of-this-tenant" "expression" $own)) }}

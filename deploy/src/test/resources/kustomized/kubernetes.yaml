@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# e330fc2762605d0018b2a16ece860a10ff402fa0872e95999a3a4c3e6609a319
+# b4d8dd6cbf88df3eb5f6e12f1fc7cf42acc2d326934bf8033e974bd68457fab1
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -475,31 +475,6 @@ rules:
   - workloadpersistents/finalizers
   verbs:
   - update
-- apiGroups:
-  - ""
-  resources:
-  - services
-  verbs:
-  - update
-- apiGroups:
-  - apps
-  resources:
-  - deployments
-  - statefulsets
-  verbs:
-  - update
-- apiGroups:
-  - batch
-  resources:
-  - cronjobs
-  verbs:
-  - update
-- apiGroups:
-  - ""
-  resources:
-  - events
-  verbs:
-  - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# e330fc2762605d0018b2a16ece860a10ff402fa0872e95999a3a4c3e6609a319
+# b4d8dd6cbf88df3eb5f6e12f1fc7cf42acc2d326934bf8033e974bd68457fab1
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -85,7 +85,6 @@ rules:
   - list
   - watch
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -98,7 +97,6 @@ rules:
   - list
   - watch
   - create
-  - update
   - patch
   - delete
 - apiGroups:
@@ -110,7 +108,6 @@ rules:
   - list
   - watch
   - create
-  - update
   - patch
   - delete
 - apiGroups:

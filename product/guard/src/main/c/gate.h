@@ -29,7 +29,6 @@ int probe_main(int argc, char **argv);
 int install_main(int argc, char **argv);
 int idle_main(int argc);
 int lock_main(int argc, char **argv);
-int legacy_main(int argc, char **argv);
 
 // system.c
 
@@ -129,7 +128,7 @@ bool watchdog_is_alive(struct location grant);
 #define WAKE_FIFO "wake"
 #define NOTIFY_FIFO "notify"
 // Bytes with a meaning of their own on WAKE_FIFO.
-enum { WAKE_PRE_STOP = 'T', WAKE_CHECK_FAILED = 'F', WAKE_HOOK_FAILED = 'H' };
+enum { WAKE_PRE_STOP = 'T', WAKE_HOOK_FAILED = 'H' };
 int fifo_create(int directory, const char *name, mode_t mode, int access);
 bool fifo_send(int directory, const char *name, char byte);
 

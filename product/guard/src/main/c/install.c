@@ -43,10 +43,8 @@ int install_main(int argc, char **argv) {
         fail("usage: highlander-gate install DIRECTORY [--local]");
     }
     int directory = open(argv[0], O_PATH | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0 || !install_gate(directory, local) || !link_to_copy(directory, "ld.so") || (local && !link_to_copy(directory, "subreaper"))) {
+    if (directory < 0 || !install_gate(directory, local) || (local && !link_to_copy(directory, "subreaper"))) {
         fail("cannot install the gate in %s: %m", argv[0]);
     }
-    // Shown in the pod's status, where it tells this gate from the script that the same manifest got from an older image.
-    write_file("/dev/termination-log", "native gate");
     return 0;
 }

@@ -44,8 +44,5 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "keep") == 0) {
         return keep_main(argc - 2, argv + 2);
     }
-    if (strcmp(subcommand, "--library-path") == 0) {
-        return legacy_main(argc - 2, argv + 2);
-    }
     fail("found `%s`, expected run, watchdog, probe, install or idle; Highlander starts this program itself", subcommand);
 }

@@ -186,26 +186,21 @@ static int startup(const struct probe *probe) {
     struct status status;
     int file = await_gate(probe, &status);
     status_lock(file, LOCK_PROBE, F_RDLCK);
-    centis give_up_at = probe->longest_wait > 0 ? now() + probe->longest_wait : NEVER;
-    if (give_up_at == NEVER && report_agent_warning(probe, file)) {
+    if (report_agent_warning(probe, file)) {
         return 1;
     }
-    if (give_up_at == NEVER && !await_program(file, &status)) {
+    if (!await_program(file, &status)) {
         return 0;
     }
     while (!status_read(file, &status) || !is_running(&status) || now() < status.started + probe->delay
            || status_is_locked(file, LOCK_POST_START)) {
-        if (now() >= give_up_at || !status_is_locked(file, LOCK_ALIVE)) {
+        if (!status_is_locked(file, LOCK_ALIVE)) {
             printf("the program has not started yet; the pod waits for its lease");
             return 1;
         }
         sleep_for(5 * POLL);
     }
-    int code = perform(probe, &status);
-    if (code != 0 && probe->limit > 0 && now() > status.started + probe->limit) {
-        fifo_send(probe->status.directory, WAKE_FIFO, WAKE_CHECK_FAILED);
-    }
-    return code;
+    return perform(probe, &status);
 }
 
 static bool is_due(const struct probe *probe, const struct status *status) {

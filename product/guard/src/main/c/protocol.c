@@ -2,7 +2,7 @@
 //
 // A grant is one line: GATE EPOCH DEADLINE ORDER. The agent replaces the file atomically. An order that a gate does not know means "stop".
 // A status is two lines of 256 bytes, overwritten in place. Each has its text twice, so that a reader can tell a torn read.
-//   ID STATE EPOCH CLOCK STARTED PID    all that version 0.2.0 writes and reads
+//   ID STATE EPOCH CLOCK STARTED PID
 //   STATE CLOCK FLAGS
 #include "gate.h"
 

@@ -44,7 +44,7 @@ static int code = 128 + SIGTERM;
 static centis deadline = NEVER, kill_at = NEVER;
 static const char *lease_lost; // why, as the end of a sentence
 static bool finished;          // nothing is to run any more
-static bool stop_signal_sent, pre_stop_seen, check_failed;
+static bool stop_signal_sent, pre_stop_seen, hook_failed;
 static enum order dismissal = ORDER_RUN; // why the program is not started
 static centis signalled_at = -1; // from outside the container
 static centis longest_delay;     // from a timer to the gate's turn; decays
@@ -297,10 +297,10 @@ static void handle_request(char request) {
         if (status.state == WAITING) {
             status.state = DONE;
         }
-    } else if ((request == WAKE_CHECK_FAILED || request == WAKE_HOOK_FAILED) && status.state == RUNNING) {
-        // In a later state, it is the program's end that has failed the check.
-        check_failed = true;
-        set_flag(FLAG_HOOK_FAILED, request == WAKE_HOOK_FAILED);
+    } else if (request == WAKE_HOOK_FAILED && status.state == RUNNING) {
+        // In a later state, it is the program's end that has failed the hook.
+        hook_failed = true;
+        set_flag(FLAG_HOOK_FAILED, true);
         stop_program();
     }
 }
@@ -427,9 +427,9 @@ static bool release_daemons(void) {
 static int finish(void) {
     bool terminating = is_terminating(), ended_by_itself = child_ended && lease_lost == NULL && !terminating;
     set_flag(FLAG_TERMINATING, terminating);
-    set_flag(FLAG_FAILED, check_failed || (ended_by_itself && code != 0));
+    set_flag(FLAG_FAILED, hook_failed || (ended_by_itself && code != 0));
     if (child == 0 || release_daemons() || kill_program()) {
-        status.state = ended_by_itself && code == 0 && !check_failed ? COMPLETED : DONE;
+        status.state = ended_by_itself && code == 0 && !hook_failed ? COMPLETED : DONE;
     }
     report();
     fuse_remove(options.status.directory, status.id);
@@ -447,8 +447,6 @@ static int finish(void) {
     } else if (status.flags & FLAG_HOOK_FAILED) {
         say("the program was stopped because its postStart hook failed");
         write_file("/dev/termination-log", "PostStartHook failed: the guard has stopped the program\n");
-    } else if (check_failed) {
-        say("the program was stopped because its startup probe failed");
     } else if (is_init && ended_by_itself) {
         init_report(options.status.directory, namespace_error);
     }
@@ -456,7 +454,7 @@ static int finish(void) {
         say("the program was stopped because %s", lease_lost);
         return EXIT_LEASE_LOST;
     }
-    if (check_failed && code == 0) {
+    if (hook_failed && code == 0) {
         return 128 + SIGTERM; // a program that handles its stop signal has not done its work
     }
     return child != 0 && !child_ended ? 128 + SIGKILL : code;

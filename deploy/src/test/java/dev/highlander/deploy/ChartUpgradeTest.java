@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * {@code helm upgrade --reuse-values} renders the new templates with the old chart's defaults, so every value that was added since is missing. Of the
- * old chart only those defaults matter; add each release's to {@code released-values}.
+ * old chart only those defaults matter; {@code released-values} has those of the latest release, and those of the first, which such upgrades pass on for ever.
  */
 @Tag("integration")
 class ChartUpgradeTest {

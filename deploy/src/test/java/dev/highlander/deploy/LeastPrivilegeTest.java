@@ -77,9 +77,6 @@ class LeastPrivilegeTest {
             "get apps/daemonsets", "create apps/daemonsets", "delete apps/daemonsets", "list limitranges",
             // asked when an injected object gains or loses its guard
             "list apps/replicasets", "patch apps/replicasets/scale",
-            // asked by older controllers, during an upgrade or a rollback
-            "update services", "update apps/deployments", "update apps/statefulsets", "update batch/cronjobs",
-            "get events",
             // asked of nobody: it is what OwnerReferencesPermissionEnforcement wants of who blocks a deletion
             "update " + GROUP + "/workloadprocesses/finalizers", "update " + GROUP + "/workloadcronjobs/finalizers",
             "update " + GROUP + "/workloadservices/finalizers", "update " + GROUP + "/workloadpersistents/finalizers",

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Order(EndToEnd.AFTER_SHARED)
 @Isolated
 class GuardedUpgradeTest {
-    private static final String BARRIER = "highlander.plexobject.io/barrier";
     private static final String NAMESPACE = "old";
     private static final List<String> SERVICES = List.of("declared", "injected");
     private static final String GUARDED_PROCESS = """
@@ -46,20 +45,11 @@ class GuardedUpgradeTest {
 
     @Test
     @Tag(EndToEnd.CORE)
-    void fromTheLatestRelease() {
-        assertNoPodRestartsAndTheOldAgentsWork("released-07576f75", 0, "--policy-installed", "--keep-replicas");
-    }
-
-    /** The chart of 0.3.0 installed no policy for the guard, and its manifests with standbys need a barrier. */
-    @Test
-    void fromAReleaseWithoutPolicies() {
-        assertNoPodRestartsAndTheOldAgentsWork("released-5f4ff3f0", 1, "--policy-installed");
-    }
-
-    private void assertNoPodRestartsAndTheOldAgentsWork(String oldTag, int barriers, String... injectOptions) {
+    void noPodRestartsAndTheOldAgentsWork() {
+        String oldTag = "released-07576f75";
         cluster.reset();
         cluster.addVolumes(1);
-        Controllers controllers = installOldRelease(oldTag, injectOptions);
+        Controllers controllers = installOldRelease(oldTag);
         Map<String, String> before = podStates();
         long epoch = controllers.epoch();
         long denials = cluster.guardPolicyDenials();
@@ -70,8 +60,6 @@ class GuardedUpgradeTest {
 
         if (cluster.hasAdmissionPolicies()) {
             cluster.kubectl("get -f deploy/guard");
-            assertThat(cluster.kubectl("get mutatingwebhookconfigurations,validatingadmissionpolicies -o yaml"))
-                    .as("the checks against downgrades of 0.6.0").doesNotContain("images.guard", "name: standbys.");
         }
         await("only a new controller, which leads").untilAsserted(() -> {
             assertThat(cluster.pods(controllers.namespace(), "app=k8-highlander"))
@@ -82,20 +70,18 @@ class GuardedUpgradeTest {
         await("the pods stay").during(Duration.ofSeconds(5)).atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(podStates()).isEqualTo(before));
         assertThat(List.of(declared, injected)).extracting(Witness::starts).containsOnly(1);
-        await("the barriers for the old manifest").untilAsserted(
-                () -> assertThat(cluster.pods(NAMESPACE, BARRIER)).hasSize(barriers).allMatch(Readiness::isPodReady));
 
         assertOldStandbysTakeOver("k8-highlander:" + oldTag);
         assertThat(cluster.guardPolicyDenials()).as("requests that the guard's policies denied").isEqualTo(denials);
         controllers.assertNoCrashOrDenial();
     }
 
-    private Controllers installOldRelease(String oldTag, String... injectOptions) {
+    private Controllers installOldRelease(String oldTag) {
         // The injected Deployment first: it waits out one lease, in which the controller starts.
         cluster.createNamespace(NAMESPACE);
         try (TestNamespace scratch = new TestNamespace(cluster, "old-inject")) {
             cluster.apply(NAMESPACE, scratch.injectWith("k8-highlander:" + oldTag,
-                    EpochService.deployment("injected", injected, false), injectOptions));
+                    EpochService.deployment("injected", injected, false), "--policy-installed", "--keep-replicas"));
         }
         Release release = Release.install(cluster,
                 UpgradeTest.RELEASED.resolve(oldTag).resolve(Release.CHART).toString(), NAMESPACE,
@@ -150,8 +136,8 @@ class GuardedUpgradeTest {
         return states;
     }
 
-    /** Without barriers, and without the pod of an injected manifest's adoption Job, which completes. */
+    /** Without the pod of an injected manifest's adoption Job, which completes. */
     private List<Pod> pods() {
-        return cluster.pods(NAMESPACE, "!" + BARRIER + ",app.kubernetes.io/name!=highlander-adopt");
+        return cluster.pods(NAMESPACE, "app.kubernetes.io/name!=highlander-adopt");
     }
 }

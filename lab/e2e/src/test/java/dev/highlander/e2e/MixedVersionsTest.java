@@ -9,16 +9,16 @@ import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failovers of a service with a standby while agents and controller are of different versions. The controller has the third node to itself. */
 @ExtendWith(EndToEnd.class)
 @Tag(EndToEnd.THREE_NODES)
 @Timeout(1200)
 class MixedVersionsTest {
+    private static final String OLD_TAG = "released-07576f75";
     private static final String NAMESPACE = "mixed";
     private static final String VALUES = """
             replicaCount: 1
@@ -35,15 +35,13 @@ class MixedVersionsTest {
         this.program = new Witness(cluster);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"released-e93d3935", "released-5f4ff3f0", "released-f16b66e4", "released-945ba73a",
-        "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908", "released-07576f75"})
-    void nothingRunsTwiceThroughAnUpgradeAndItsRollback(String released) {
+    @Test
+    void nothingRunsTwiceThroughAnUpgradeAndItsRollback() {
         cluster.reset();
         cluster.kubectl("cordon node-3");
         Release release = Release.install(cluster,
-                UpgradeTest.RELEASED.resolve(released).resolve(Release.CHART).toString(), NAMESPACE,
-                VALUES.formatted(released));
+                UpgradeTest.RELEASED.resolve(OLD_TAG).resolve(Release.CHART).toString(), NAMESPACE,
+                VALUES.formatted(OLD_TAG));
         release.apply(EpochService.workload("web", program, false));
         EpochService service = new EpochService(cluster, NAMESPACE, "web");
         awaitTwoPods(service);
@@ -52,11 +50,10 @@ class MixedVersionsTest {
         cluster.helm("upgrade mixed " + Release.CHART + " -n mixed-system --reuse-values --wait",
                 VALUES.formatted(Release.TAG));
         release.controllers().awaitReady();
-        assertThat(agents()).containsOnly("k8-highlander:" + released);
+        assertThat(agents()).containsOnly("k8-highlander:" + OLD_TAG);
         failOver("old agents, new controller", service);
 
         release.apply(EpochService.workload("web", program, false).replace("gracePeriod: 2s", "gracePeriod: 3s"));
-        // Heartbeats begin when the holder has forgotten the offers of 0.3.0's processes, ten leases after their end.
         await("new agents, whose holder sends heartbeats").atMost(Duration.ofMinutes(6)).ignoreExceptions()
                 .until(() -> agents().equals(List.of(Release.IMAGE, Release.IMAGE)) && lease().getMetadata()
                         .getAnnotations().containsKey("guard.highlander.plexobject.io/write-interval"));

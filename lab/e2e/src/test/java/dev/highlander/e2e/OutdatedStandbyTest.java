@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A tag has moved from version 1 to version 2, which has served. No standby may bring version 1 back, also while no controller runs. */
 @ExtendWith(EndToEnd.class)
 class OutdatedStandbyTest {
-    private static final String IMAGE_0_5_0 = "k8-highlander:released-945ba73a";
     private static final String STANDBY = "highlander.plexobject.io/standby";
     private static final String LABEL = "highlander.plexobject.io/guard: 'true'";
     private static final String VERSION_2_FITS = "version-2: fits";
@@ -49,10 +48,9 @@ class OutdatedStandbyTest {
         cluster.kubectl("label nodes --all version-2-");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {Release.IMAGE, IMAGE_0_5_0})
-    void aStandbyThatIsLeftBehindInAMoveToTheLabelDoesNotTakeOver(String agent) throws IOException {
-        release.apply(inject(deployment(""), "--image", agent, "--standbys", "1"));
+    @Test
+    void aStandbyThatIsLeftBehindInAMoveToTheLabelDoesNotTakeOver() throws IOException {
+        release.apply(inject(deployment(""), "--image", Release.IMAGE, "--standbys", "1"));
         awaitReadyPods(2);
 
         registry.setStable(2);

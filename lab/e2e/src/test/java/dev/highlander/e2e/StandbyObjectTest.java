@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The standbys of an injected Deployment under the commands that change only that Deployment. */
 @ExtendWith(EndToEnd.class)
 class StandbyObjectTest {
-    private static final String IMAGE_0_3_0 = "k8-highlander:released-5f4ff3f0";
     private static final String STANDBY = "highlander.plexobject.io/standby";
 
     private final Cluster cluster;
@@ -67,12 +66,11 @@ class StandbyObjectTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {Release.IMAGE, IMAGE_0_3_0})
-    void aControllerFinishesAnUndoToTheUnguardedRevision(String image, Release release) {
+    @Test
+    void aControllerFinishesAnUndoToTheUnguardedRevision(Release release) {
         try (TestNamespace namespace = new TestNamespace(cluster, "standby-undo")) {
             String plain = chart("Recreate").replace("  replicas: 2\n", "");
-            String guarded = namespace.injectWith(image, plain, "--standbys", "1");
+            String guarded = namespace.injectWith(Release.IMAGE, plain, "--standbys", "1");
             String target = " -n " + release.namespace();
             EpochService service = apply(release, plain);
             awaitUnguarded(service);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,8 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(EndToEnd.class)
 @Order(EndToEnd.AFTER_SHARED)
 class UpgradeTest {
-    /** Holds a checkout {@code released-COMMIT} of each release. The image of each is in the cluster, with that name as its tag. */
+    /** Holds the checkout {@code released-COMMIT} of the latest release. Its image is in the cluster, with that name as its tag. */
     static final Path RELEASED = Path.of(System.getProperty("e2e.released", ""));
+    private static final String OLD_TAG = "released-07576f75";
     static final String APPLY_CRDS = "apply --server-side --force-conflicts -f deploy/crds";
     private static final String GO_ACCOUNT = "get serviceaccount k8-highlander -n k8-highlander -o jsonpath={.metadata.uid},{.metadata.annotations.cloud-identity}";
 
@@ -35,14 +37,11 @@ class UpgradeTest {
         cluster.reset();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935", "released-5f4ff3f0", "released-f16b66e4",
-        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908",
-        "released-07576f75"})
-    void helmUpgradeFromAReleaseRestartsNoPod(String released) {
+    @Test
+    void helmUpgradeFromAReleaseRestartsNoPod() {
         cluster.addVolumes(2);
-        Release release = Release.install(cluster, RELEASED.resolve(released).resolve(Release.CHART).toString(), "old",
-                "image: {tag: " + released + "}\nworkloads:\n" + Workloads.fileEntries("file").indent(2));
+        Release release = Release.install(cluster, RELEASED.resolve(OLD_TAG).resolve(Release.CHART).toString(), "old",
+                "image: {tag: " + OLD_TAG + "}\nworkloads:\n" + Workloads.fileEntries("file").indent(2));
 
         assertUpgradeRestartsNoPod(release.controllers(), () -> {
             cluster.kubectl(APPLY_CRDS);
@@ -54,15 +53,12 @@ class UpgradeTest {
     }
 
     /** Without the guide's first step: the new controllers install the CRDs themselves. */
-    @ParameterizedTest
-    @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935", "released-5f4ff3f0", "released-f16b66e4",
-        "released-945ba73a", "released-91dee41a", "released-c2036315", "released-1e9c3f11", "released-be214908",
-        "released-07576f75"})
-    void kustomizeUpgradeFromAReleaseRestartsNoPod(String released) {
+    @Test
+    void kustomizeUpgradeFromAReleaseRestartsNoPod() {
         cluster.addVolumes(2);
         String config = "storageType: lease\nworkloads:\n" + Workloads.fileEntries("file").indent(2);
-        cluster.kubectl("apply -k " + overlay(RELEASED.resolve(released), released, config));
-        cluster.kubectl("apply -f " + RELEASED.resolve(released).resolve("deploy/fencing"));
+        cluster.kubectl("apply -k " + overlay(RELEASED.resolve(OLD_TAG), OLD_TAG, config));
+        cluster.kubectl("apply -f " + RELEASED.resolve(OLD_TAG).resolve("deploy/fencing"));
 
         assertUpgradeRestartsNoPod(defaultControllers(),
                 () -> cluster.kubectl("apply -k " + overlay(Path.of("").toAbsolutePath(), Release.TAG, config)));

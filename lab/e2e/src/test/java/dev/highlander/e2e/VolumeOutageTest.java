@@ -2,7 +2,6 @@ package dev.highlander.e2e;
 
 import static dev.highlander.e2e.Cluster.await;
 
-import dev.highlander.e2e.Database.Version;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 8, unit = TimeUnit.HOURS)
 class VolumeOutageTest {
     private static final int RUNS = Integer.getInteger("e2e.runs", 1);
-    private static final String TAG_0_3_0 = "released-5f4ff3f0";
     /** Beyond the eviction, which comes 300 s after the node has been silent for 50 s. The pod then stays terminating. */
     private static final Duration PLAIN_WAIT = Duration.ofMinutes(7);
 
@@ -41,16 +39,6 @@ class VolumeOutageTest {
     @Test
     void shortLease() throws Exception {
         measure(Database.guarded(cluster).withLease(Duration.ofSeconds(3)), "lease of 3 s");
-    }
-
-    @Test
-    void released() throws Exception {
-        Version version = new Version(UpgradeTest.RELEASED.resolve(TAG_0_3_0).resolve(Release.CHART).toString(),
-                TAG_0_3_0);
-        try (Database database = Database.guarded(cluster, version, "ReadWriteOnce")) {
-            database.start();
-            cut(database, "0.3.0, node cut");
-        }
     }
 
     @Test

@@ -1,20 +1,16 @@
 package dev.highlander.workloads;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
-import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -22,19 +18,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of injected objects to an unguarded revision. At no time may an unguarded pod have a node beside another pod. */
 @Tag("integration")
 class InjectedRollbackTest {
-    private static final String BARRIER = "highlander.plexobject.io/barrier";
     private static final String REMOVE_FIRST = "{type: RollingUpdate, rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}";
 
     private final WorkloadCluster cluster;
@@ -42,7 +35,7 @@ class InjectedRollbackTest {
 
     /** Who wrote a template. */
     enum Author {
-        USER, V0_2_0, V0_3_0, CURRENT
+        USER, INJECT
     }
 
     InjectedRollbackTest() throws InterruptedException {
@@ -55,49 +48,11 @@ class InjectedRollbackTest {
         cluster.close();
     }
 
-    /** An undo keeps the strategy, and Helm restores the chart's. Both leave two replicas. */
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"V0_2_0 | Deployment | " + REMOVE_FIRST,
-        "V0_2_0 | Deployment | {type: RollingUpdate}", "V0_2_0 | Deployment | {type: Recreate}",
-        "V0_2_0 | StatefulSet | {}", "V0_3_0 | Deployment | " + REMOVE_FIRST,
-        "V0_3_0 | Deployment | {type: Recreate}"})
-    void aRollbackWaitsForALeaderAndEndsWithOnePod(Author author, String kind, String strategy) {
-        install(kind, author);
-        cluster.stopLeader();
-
-        replace(object(kind, Author.USER, "v1", strategy), "/spec/template", "/spec/strategy");
-        until("an unguarded pod was turned away", () -> pods("app").stream()
-                .anyMatch(pod -> !isGuarded(pod) && !pod.getStatus().getConditions().isEmpty()));
-        assertThat(running()).allMatch(InjectedRollbackTest::isGuarded);
-
-        cluster.lead();
-        until("one unguarded pod runs", () -> barriers().isEmpty() && pods("app").size() == 1
-                && running().stream().anyMatch(pod -> !isGuarded(pod)));
-    }
-
-    @Test
-    void aPodOf020IsReplacedWithoutALeaderAndUpdatedWithOne() {
-        install("Deployment", Author.V0_2_0);
-        cluster.stopLeader();
-        Pod deleted = running().getFirst();
-        cluster.client.resource(deleted).withGracePeriod(0).delete();
-        until("it is replaced", () -> running().size() == 2);
-
-        replace(object("Deployment", Author.V0_2_0, "v2", REMOVE_FIRST), "/spec/template");
-        until("the new revision was turned away", () -> pods("app").stream()
-                .anyMatch(pod -> !FakeScheduler.isBound(pod) && !pod.getStatus().getConditions().isEmpty()));
-        cluster.lead();
-        until("the update is complete", () -> runsOnly("v2"));
-
-        replace(object("Deployment", Author.CURRENT, "v3", REMOVE_FIRST), "/spec/template");
-        until("a current manifest needs no barrier", () -> runsOnly("v3") && barriers().isEmpty());
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"Deployment", "StatefulSet"})
     void anObjectThatIsAppliedWithoutItsGuardGetsAWarning(String kind) {
-        install(kind, Author.V0_2_0);
-        replace(object(kind, Author.CURRENT, "v2", REMOVE_FIRST), "/metadata/labels", "/spec/template");
+        install(kind);
+        replace(object(kind, Author.INJECT, "v2", REMOVE_FIRST), "/metadata/labels", "/spec/template");
         until("the update is complete", () -> runsOnly("v2"));
         assertThat(cluster.all(Event.class)).noneMatch(event -> event.getReason().equals("GuardRemoved"));
 
@@ -110,38 +65,8 @@ class InjectedRollbackTest {
     }
 
     @Test
-    void aBarrierCarriesTheEpochAndAnEarlierLeaderLeavesItAlone() {
-        install("Deployment", Author.V0_2_0);
-        Deployment barrier = barriers().getFirst();
-        String epoch = requireNonNull(barrier.getMetadata().getAnnotations().get(Marks.EPOCH));
-        annotate(barrier, Long.toString(Long.parseLong(epoch) + 1));
-
-        replace(object("Deployment", Author.USER, "v1", "{type: Recreate}"), "/spec/template", "/spec/strategy");
-        until("only the barrier is left to lift", () -> pods("app").size() == 1 && running().isEmpty());
-        AtomicInteger steps = new AtomicInteger();
-        until("five seconds have passed", () -> steps.incrementAndGet() > 50);
-        assertThat(barriers().getFirst().getSpec().getReplicas()).isEqualTo(1);
-
-        annotate(barrier, epoch);
-        until("the unguarded pod runs", () -> barriers().isEmpty() && running().size() == 1);
-    }
-
-    @Test
-    void theBarrierLetsThePodsOfAnotherObjectPass() {
-        cluster.client.resource(parse("""
-                {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker, namespace: default}, spec: {
-                  selector: {matchLabels: {part: worker}}, template: {metadata: {labels: {app: web, part: worker}},
-                  spec: {containers: [{name: main, image: worker}]}}}}""")).create();
-        until("the worker runs", () -> pods("part").stream().anyMatch(FakeScheduler::isBound));
-        install("Deployment", Author.V0_2_0);
-
-        cluster.client.resource(pods("part").getFirst()).withGracePeriod(0).delete();
-        until("the worker runs again", () -> pods("part").stream().anyMatch(FakeScheduler::isBound));
-    }
-
-    @Test
     void theGuardCanBeAppliedAgainAfterAnUndo() {
-        HasMetadata guarded = object("Deployment", Author.CURRENT, "v1", REMOVE_FIRST);
+        HasMetadata guarded = object("Deployment", Author.INJECT, "v1", REMOVE_FIRST);
         cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
         replace(object("Deployment", Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
@@ -152,24 +77,12 @@ class InjectedRollbackTest {
                 .isFalse());
     }
 
-    /** Two pods run before a controller does, which restarts neither. */
-    private void install(String kind, Author author) {
-        cluster.client.resource(object(kind, author, "v1", REMOVE_FIRST)).create();
+    private void install(String kind) {
+        cluster.client.resource(object(kind, Author.INJECT, "v1", REMOVE_FIRST)).create();
         cluster.client.resource(new LeaseBuilder().withNewMetadata().withNamespace("default").withName(lease(kind))
                 .addToLabels(LeaseRecord.LABEL, "true").endMetadata().withNewSpec().endSpec().build()).create();
         until("two pods run", () -> running().size() == 2);
-        List<String> before = uids();
         cluster.lead();
-        until("the barrier stands", () -> pods(BARRIER).stream().anyMatch(FakeScheduler::isBound)
-                && running().stream()
-                        .allMatch(pod -> pod.getMetadata().getLabels().containsKey(InjectedMarks.INJECTED)));
-        assertThat(uids()).isEqualTo(before);
-    }
-
-    private void annotate(Deployment barrier, String epoch) {
-        cluster.client.apps().deployments().inNamespace("default").withName(barrier.getMetadata().getName()).patch(
-                PatchContext.of(PatchType.JSON_MERGE),
-                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(Marks.EPOCH, epoch));
     }
 
     private void until(String what, BooleanSupplier condition) {
@@ -192,7 +105,7 @@ class InjectedRollbackTest {
     }
 
     private HasMetadata object(String kind, Author author, String image, String strategy) {
-        boolean labelled = author == Author.V0_3_0 || author == Author.CURRENT;
+        boolean labelled = author == Author.INJECT;
         String label = labelled ? InjectedMarks.INJECTED + ": 'true'" : "";
         String agent = "initContainers: [{name: %s, image: guard, env: [{name: GUARD_LEASE, value: %s}]}],"
                 .formatted(GuardedPod.AGENT, lease(kind));
@@ -203,10 +116,9 @@ class InjectedRollbackTest {
         return parse("""
                 {apiVersion: apps/v1, kind: %s, metadata: {name: web, namespace: default, labels: {%s}}, spec: {
                   replicas: 2, %s, selector: {matchLabels: {app: web}},
-                  template: {metadata: {labels: {app: web, %2$s}, annotations: {%s}},
+                  template: {metadata: {labels: {app: web, %2$s}},
                     spec: {%s %s containers: [{name: main, image: %s, readinessProbe: {%s}}]}}}}"""
                 .formatted(kind, label, kind.equals("Deployment") ? "strategy: " + strategy : "serviceName: web",
-                        author == Author.V0_3_0 ? StandbyScaler.REPLICAS + ": '2'" : "",
                         author == Author.USER ? "" : agent, labelled ? exclusion : "", image,
                         author == Author.USER ? "httpGet: {port: 80}" : "exec: {command: [probe]}"));
     }
@@ -224,10 +136,6 @@ class InjectedRollbackTest {
                 .equals(List.of(image, image));
     }
 
-    private List<String> uids() {
-        return running().stream().map(pod -> pod.getMetadata().getUid()).toList();
-    }
-
     private List<Pod> running() {
         return pods("app").stream()
                 .filter(pod -> FakeScheduler.isBound(pod) && pod.getMetadata().getName().startsWith("web-")).toList();
@@ -235,10 +143,6 @@ class InjectedRollbackTest {
 
     private List<Pod> pods(String label) {
         return cluster.client.pods().inNamespace("default").withLabel(label).list().getItems();
-    }
-
-    private List<Deployment> barriers() {
-        return cluster.client.apps().deployments().inNamespace("default").withLabel(BARRIER).list().getItems();
     }
 
     private static boolean isGuarded(Pod pod) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
@@ -38,7 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test plays the agent. */
 class InjectedWorkloadsTest {
@@ -183,8 +182,8 @@ class InjectedWorkloadsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({StandbyScaler.MANAGER + ", 1", "kubectl, 2"})
-    void aRollbackNeverStartsTwoUnguardedPods(String scaledBy, int replicas) throws Exception {
+    @ValueSource(ints = {1, 2})
+    void aRollbackNeverStartsTwoUnguardedPods(int replicas) throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
             Service own = holderService(cluster, "web");
             Service other = holderService(cluster, "other");
@@ -192,9 +191,8 @@ class InjectedWorkloadsTest {
             cluster.lead();
             cluster.until("it runs", () -> cluster.kubelet.running("web").size() == 1);
             Pod guarded = pods(cluster, "app", "web").getFirst();
-            cluster.client.resource(web).patch(
-                    new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE).withFieldManager(scaledBy).build(),
-                    "{\"spec\": {\"replicas\": 2}}");
+            cluster.client.resource(web).patch(PatchContext.of(PatchType.JSON_MERGE),
+                    "{\"spec\": {\"replicas\": " + replicas + "}}");
             cluster.client.resource(web).unlock().edit(live -> new DeploymentBuilder(live).editSpec()
                     .withTemplate(plain("web").getSpec().getTemplate()).endSpec().build());
 

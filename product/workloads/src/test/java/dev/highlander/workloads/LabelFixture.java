@@ -106,16 +106,12 @@ abstract class LabelFixture {
     }
 
     JsonNode review(ObjectNode object, boolean dryRun) throws IOException {
-        return review(object, dryRun, "/");
-    }
-
-    JsonNode review(ObjectNode object, boolean dryRun, String path) throws IOException {
         ObjectNode review = JSON.createObjectNode();
         ObjectNode request = review.putObject("request").put("uid", "1").put("dryRun", dryRun)
                 .put("namespace", object.at("/metadata/namespace").asText());
         request.set("object", object);
         request.set("oldObject", JSON.valueToTree(cluster.client.resource(object.toString()).get()));
-        return JSON.readTree(admission.respond(JSON.writeValueAsBytes(review), "", path)).path("response");
+        return JSON.readTree(admission.respond(JSON.writeValueAsBytes(review), "")).path("response");
     }
 
     Pod guard(Pod pod) throws IOException {

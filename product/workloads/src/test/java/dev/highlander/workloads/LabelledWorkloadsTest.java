@@ -4,11 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.label.LabelWebhooks;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.report.PodFacts;
@@ -80,13 +78,6 @@ class LabelledWorkloadsTest extends LabelFixture {
         apply(set);
         assertThat(main(guard(first)).getImage()).isEqualTo("db:1");
         assertThat(main(guard(first)).getCommand()).endsWith("--", "/start");
-    }
-
-    @Test
-    void theWebhookForImagesThatAnUpgradeHasYetToRemoveAllowsEverything() throws IOException {
-        JsonNode response = review(with(owner("Deployment", "web"), "/spec/replicas", 2), false,
-                LabelWebhooks.IMAGES_PATH);
-        assertThat(response).isEqualTo(JSON.createObjectNode().put("allowed", true).put("uid", "1"));
     }
 
     @Test

@@ -85,7 +85,7 @@ final class ReloadCommand implements Callable<Integer> {
         Response worst = responses.stream().max(Comparator.comparingInt(Response::exitCode))
                 .orElseThrow(() -> new UserError("no up with a controller runs on " + directory
                         + "; start it, use sudo for the systemd unit, or give --data-dir."
-                        + " `highlander controller`, and up before version 0.9.0, reload on SIGHUP"));
+                        + " `highlander controller` reloads on SIGHUP"));
         worst.out().forEach(line -> spec.commandLine().getOut().println(Printable.text(line)));
         worst.err().forEach(line -> spec.commandLine().getErr().println(Printable.text(line)));
         return worst.exitCode();

@@ -112,7 +112,7 @@ class AttemptsTest {
                 .until(() -> world.cli("workloads", "backup").out().contains("main exited with code 1"));
 
         Files.writeString(folder.resolve("dump"), "rows\n");
-        assertThat(world.cli("run", "forgotten", "--set", "NOTE=a").err()).contains("has no parameters");
+        assertThat(world.cli("run", "forgotten", "--set", "NOTE=a").err()).contains("has no parameter `NOTE`");
         Printed succeeded = world.cli("run", "backup", "--wait", "--set", "NOTE= a=$(HOME) $$ &");
         assertThat(succeeded.code()).isZero();
         assertThat(succeeded.out()).isEqualTo("rows\npacked\npruned a=$(HOME) $$ &\n");

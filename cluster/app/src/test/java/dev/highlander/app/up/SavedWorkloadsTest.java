@@ -298,49 +298,18 @@ class SavedWorkloadsTest {
     }
 
     @Test
-    void anOldServerBlocksTheFirstSaveAndIncludedFiles() throws IOException {
-        Node old = client.resource(node("old")).create();
-        client.resource(old.edit().withNewStatus().withNewNodeInfo().withKubeletVersion("v1.34.0+highlander-0.8.0")
-                .endNodeInfo().endStatus().build())
-                .updateStatus();
-        write("one", "shop.yaml", "a");
-        SharedWorkloads one = start("one");
-        assertThat(one.beginTerm()).isTrue();
-        assertThat(one.deploy(Set.of("shop.yaml"), true, true)).get().asString().endsWith("older than 0.9.0: old");
-        assertThat(names(one)).isEmpty();
-        assertThat(one.savedFiles()).isEmpty();
-
-        client.resource(old).delete();
-        assertThat(one.deploy(Set.of(), false, true)).isEmpty();
-        assertThat(names(one)).containsExactly("a");
-    }
-
-    @Test
-    void theNodeLossPolicyOfAServiceIsNotSavedUntilEveryServerCanReadIt() throws IOException {
+    void aNewFieldIsNotSavedUntilEveryServerCanReadIt() throws IOException {
         SharedWorkloads one = twoServersWith("old");
         setVersion("two", "0.10.0");
         assertThat(deploy(one, "one", "shop.yaml", "old, nodeLossPolicy: replace")).isEmpty();
         assertThat(deploy(one, "one", "shop.yaml", "old}], services: [{image: app, name: web, nodeLossPolicy: wait"))
                 .contains("`nodeLossPolicy` needs version 0.11.0", "upgrade or remove two");
+        assertThat(one.deploy(Set.of("shop.yaml"), true, true)).as("with --force").isPresent();
+        assertThat(names(one)).containsExactly("old");
 
         setVersion("two", "0.11.0-SNAPSHOT");
         assertThat(one.deploy(Set.of("shop.yaml"), false, true)).isEmpty();
         assertThat(names(one)).contains("web");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"copies: 2", "copies: null", "lifecycle: {}", "livenessProbe: {tcpSocket: {port: 1}}"})
-    void aNewFieldIsNotSavedUntilEveryServerCanReadIt(String field) throws IOException {
-        SharedWorkloads one = twoServersWith("old");
-        setVersion("two", "0.9.0");
-        assertThat(deploy(one, "one", "shop.yaml", "new, " + field))
-                .contains("`" + field.split(":", -1)[0] + "` needs version 0.10.0", "upgrade or remove two");
-        assertThat(one.deploy(Set.of("shop.yaml"), true, true)).as("with --force").isPresent();
-        assertThat(names(one)).containsExactly("old");
-
-        setVersion("two", "0.10.0-SNAPSHOT");
-        assertThat(one.deploy(Set.of("shop.yaml"), false, true)).isEmpty();
-        assertThat(names(one)).isNotEmpty().allMatch(name -> name.startsWith("new"));
     }
 
     @Test

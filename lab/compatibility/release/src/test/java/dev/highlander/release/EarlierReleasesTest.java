@@ -1,10 +1,7 @@
 package dev.highlander.release;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Repeats the tests that use {@link Releases} with the releases before the latest. In the long tier, so that CI does not grow with each release. */
 @Tag("long")
@@ -17,14 +14,4 @@ class EarlierReleasesTest {
 
     @Nested
     class Inject extends InjectUpgradeTest {}
-
-    @Nested
-    class Witnesses extends WitnessUpgradeTest {}
-
-    @Nested
-    class Gates extends GateUpgradeTest {
-        Gates(Release release, @TempDir Path directory) throws IOException, InterruptedException {
-            super(release, directory);
-        }
-    }
 }

@@ -23,11 +23,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
 
 /** A release's gate and probes share their files with the working tree's agent and watchdog, as after a restart of the agent's container with a newer image. */
-@ParameterizedClass
-@Releases(from = Release.V0_3_0)
 @Tag("integration")
 class GateUpgradeTest {
     private static final long EPOCH = 42;
@@ -35,18 +32,16 @@ class GateUpgradeTest {
     private static final long LONG_GRANT = 360_000;
     private static final String PROGRAM = "echo started $HIGHLANDER_EPOCH as $$.; exec sleep 1800";
 
-    private final Release release;
     private final Path directory;
     private final Path releasedGate;
     private final GateFiles files;
     private final AgentProbeFiles probeFiles;
 
-    GateUpgradeTest(Release release, @TempDir Path directory) throws IOException, InterruptedException {
+    GateUpgradeTest(@TempDir Path directory) throws IOException, InterruptedException {
         Path grantVolume = Files.createDirectory(directory.resolve("agent"));
         Path statusVolume = Files.createDirectory(directory.resolve("gate"));
-        this.release = release;
         this.directory = directory;
-        this.releasedGate = release.build().classes().getFirst().resolve(ReleaseCache.GATE);
+        this.releasedGate = Release.LATEST.build().classes().getFirst().resolve(ReleaseCache.GATE);
         this.files = new GateFiles(grantVolume.resolve("grant"), statusVolume.resolve("status"));
         this.probeFiles = new AgentProbeFiles(grantVolume, statusVolume);
     }
@@ -73,8 +68,6 @@ class GateUpgradeTest {
 
     @Test
     void anOrderToKillEndsAProgramThatIgnoresSigterm() throws Exception {
-        GateTools current = new GateTools(Files.createDirectory(directory.resolve("bin")));
-        current.install();
         String ignoresStop = "trap '' TERM; " + PROGRAM;
         try (Child gate = start("gate", releasedGate, "run", "--grant", files.grantFile(), "--status",
                 files.statusFile(), "--warning", 150, "--grace", 0, "--", "sh", "-c", ignoresStop)) {
@@ -82,17 +75,7 @@ class GateUpgradeTest {
             assertThat(gate.awaitOutput("started (\\d+) ")).isEqualTo(Long.toString(EPOCH));
 
             files.kill(id, EPOCH);
-            if (release.isAtLeast(Release.V0_5_0)) {
-                assertThat(gate.awaitExit()).isEqualTo(Gate.LEASE_LOST);
-                return;
-            }
-            // An older gate reads the order as a stop, so the watchdog has to kill.
-            awaitState(State.STOPPING);
-
-            try (Child _ = start("watchdog", current.program(), "watchdog", "--grant", files.grantFile(),
-                    "--status", files.statusFile(), "--", "sleep", 1800)) {
-                assertThat(gate.awaitExit()).isEqualTo(Gate.LEASE_LOST);
-            }
+            assertThat(gate.awaitExit()).isEqualTo(Gate.LEASE_LOST);
         }
     }
 

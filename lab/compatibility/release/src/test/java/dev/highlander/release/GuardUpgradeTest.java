@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.internal.guard.pod.GateVersion;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A release runs a guarded workload of every kind, 0.2.0 behind its Bash gate, and the working tree takes over. */
+/** The latest release runs a guarded workload of every kind, and the working tree takes over. */
 @Tag("long")
 class GuardUpgradeTest {
     /** The lease outlasts the change of the API server. Each script notes the epoch with which it starts. */
@@ -78,22 +72,6 @@ class GuardUpgradeTest {
                       livenessProbe: {exec: {command: ["true"]}}
                       lifecycle: {postStart: {exec: {command: ["true"]}}, preStop: {exec: {command: ["true"]}}}
             """;
-    /** A workload of some kind and name, with a standby that its other containers no longer qualify it for. */
-    private static final String WITH_SIDECAR = """
-            apiVersion: highlander.plexobject.io/v1
-            kind: %1$s
-            metadata: {name: %2$s, namespace: default}
-            spec:
-              %3$s
-              guard: {leaseDuration: 5m, standbys: 1}
-              ports: [{name: http, containerPort: 8080}]
-              sidecars: [{name: sync, image: busybox, command: [sleep, "1800"]}]
-              template:
-                spec:
-                  terminationGracePeriodSeconds: 2
-                  initContainers: [{name: prepare, image: busybox, command: ["true"]}]
-                  containers: [{name: main, image: busybox, command: [sh, -c, "exec sleep 1800 # %2$s"]}]
-            """;
     /** Runs only in a backfill, and notes the scheduled time. */
     private static final String REPORT = """
             apiVersion: highlander.plexobject.io/v1
@@ -122,7 +100,6 @@ class GuardUpgradeTest {
                       command: [sh, -c, "echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/injected'; exec sleep 1800"]
             """;
     private static final List<String> ALL = List.of("process", "cron", "service", "set");
-    private static final List<String> RESTARTED = List.of("process", "service", "set");
     private static final List<String> WITH_INJECTED = List.of("process", "cron", "service", "set", "injected");
     private static final Duration OBSERVATION = Duration.ofSeconds(3);
 
@@ -135,69 +112,15 @@ class GuardUpgradeTest {
     }
 
     @Test
-    void oldGatesKeepRunningAndAreNamedUntilTheRemedyReplacesThem() throws Exception {
+    void gatesKeepRunningAndTheirRecordsContinue() throws Exception {
         Cluster cluster = new Cluster(directory);
         Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
-        Map<String, Object> before;
-        try (Child old = cluster.up(Release.V0_2_0.build()); KubernetesClient client = cluster.client()) {
-            ConsoleClient console = new ConsoleClient(old);
-            client.resource(SERVICE.replace("@DIRECTORY@", directory.toString())).create();
-            awaitLong().untilAsserted(() -> console.post("cron", "run"));
-            awaitLong().untilAsserted(() -> assertRunning(console, ALL, "1"));
-            before = podsAndTemplates(client);
-            old.kill();
-        }
-
-        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
-            ConsoleClient console = new ConsoleClient(up);
-            awaitLong().during(OBSERVATION).untilAsserted(() -> {
-                assertRunning(console, ALL, "1");
-                for (String name : ALL) {
-                    assertThat(outdatedPods(console, name)).isNotEmpty().isEqualTo(names(pods(client, name)));
-                }
-            });
-            assertThat(podsAndTemplates(client)).isEqualTo(before);
-            assertThat(guardStatus(client).path("remedy").asText()).contains("highlander suspend default/service");
-            assertThat(cluster.run(Build.current(), "status", "--url", console.url())).contains("old gate",
-                    "set-0; run `highlander suspend default/set --kind persistent`");
-
-            for (String name : RESTARTED) {
-                console.post(name, "suspend");
-            }
-            awaitLong().until(() -> RESTARTED.stream().allMatch(name -> pods(client, name).isEmpty()));
-            for (String name : RESTARTED) {
-                console.post(name, "resume");
-            }
-            for (String name : RESTARTED) {
-                String next = awaitLong()
-                        .until(() -> Files.readAllLines(directory.resolve(name)), starts -> starts.size() > 1)
-                        .getLast();
-                assertThat(Long.parseLong(next)).isGreaterThan(1);
-                awaitLong().untilAsserted(() -> assertRunning(console, List.of(name), "1", next));
-                assertThat(pods(client, name)).noneMatch(pod -> GateVersion.hasBashCommand(pod.getSpec()));
-                assertThat(outdatedPods(console, name)).isEmpty();
-            }
-            awaitLong().untilAsserted(() -> assertThat(guardStatus(client).fieldNames()).toIterable()
-                    .contains("holder").doesNotContain("outdatedPods", "remedy"));
-            assertThat(
-                    GateVersion
-                            .hasBashCommand(client.batch().v1().cronjobs().inNamespace("default").withName("cron").get()
-                                    .getSpec().getJobTemplate().getSpec().getTemplate().getSpec()))
-                    .as("the next run has the Bash gate").isFalse();
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "V0_3_0")
-    void nativeGatesKeepRunningAndTheirRecordsContinue(Release release) throws Exception {
-        Cluster cluster = new Cluster(directory);
-        Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
-        String injected = InjectUpgradeTest.inject(release.build(), directory,
+        String injected = InjectUpgradeTest.inject(Release.LATEST.build(), directory,
                 TO_INJECT.replace("@DIRECTORY@", directory.toString()), "--lease-duration", "5m");
         Map<String, Object> before;
         Map<String, Object> timelines;
         Map<String, String> epochs = new TreeMap<>();
-        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
+        try (Child old = cluster.up(Release.LATEST.build()); KubernetesClient client = cluster.client()) {
             ConsoleClient console = new ConsoleClient(old);
             // An agent that finds no Lease waits for one lease duration.
             assertThat(new RemoteLeaseObject(new ClientApi(client, Stores.TIMEOUT), "default",
@@ -246,74 +169,6 @@ class GuardUpgradeTest {
                 assertThat(directory.resolve("report")).hasContent("2024-02-29T00:00:00Z\n2020-02-29T00:00:00Z");
             });
         }
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "V0_2_0", to = "V0_3_0")
-    void standbysBesideASidecarStayWithAWarningUntilTheSpecChanges(Release release) throws Exception {
-        Cluster cluster = new Cluster(directory);
-        Files.writeString(cluster.config(), "storageType: memory\nworkloads: {}\n");
-        List<String> names = List.of("web", "worker");
-        List<Object> before;
-        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
-            client.resource(WITH_SIDECAR.formatted("WorkloadService", "web", "replicas: 1")).create();
-            client.resource(WITH_SIDECAR.formatted("WorkloadProcess", "worker", "restartPolicy: Always")).create();
-            ConsoleClient console = new ConsoleClient(old);
-            awaitLong().untilAsserted(() -> assertHealthy(console, names, 1));
-            before = shape(client, names);
-            old.kill();
-        }
-
-        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
-            ConsoleClient console = new ConsoleClient(up);
-            awaitLong().during(OBSERVATION).untilAsserted(() -> {
-                assertHealthy(console, names, 1);
-                for (String name : names) {
-                    JsonNode details = console.detail(name).path("details");
-                    assertThat(details.path("unguardedContainers")).hasToString("[\"prepare\",\"sync\"]");
-                    assertThat(details.path("warnings").toString()).contains("until its spec changes", "no standby",
-                            "covers only the main container, not prepare, sync");
-                }
-            });
-            assertThat(shape(client, names)).isEqualTo(before);
-
-            for (String name : names) {
-                console.post(name, "restart");
-            }
-            awaitLong().untilAsserted(() -> {
-                assertHealthy(console, names, 0);
-                for (String name : names) {
-                    assertThat(pods(client, name)).hasSize(1);
-                    JsonNode details = console.detail(name).path("details");
-                    assertThat(details.path("guardedContainers")).hasToString("[\"main\",\"prepare\",\"sync\"]");
-                    assertThat(details.path("warnings")).singleElement().asString().startsWith("\"no standby");
-                }
-            });
-            assertThat(selector(client)).doesNotContainKey(PodLayout.ROLE_LABEL);
-        }
-    }
-
-    private static void assertHealthy(ConsoleClient console, List<String> names, int standbys)
-            throws IOException, InterruptedException {
-        Map<String, JsonNode> workloads = console.workloads();
-        assertThat(names).allSatisfy(name -> assertThat(workloads).hasEntrySatisfying(name, status -> {
-            assertThat(status.path("healthy").asBoolean()).as("%s", status).isTrue();
-            assertThat(status.at("/details/standbys").asInt()).isEqualTo(standbys);
-        }));
-    }
-
-    /** The pods, the Deployment's spec and the Service's selector. */
-    private static List<Object> shape(KubernetesClient client, List<String> names) {
-        return List.of(
-                names.stream().flatMap(name -> pods(client, name).stream())
-                        .map(pod -> List.of(pod.getMetadata().getUid(), pod.isMarkedForDeletion())).toList(),
-                client.apps().deployments().inNamespace("default").withName("web").require().getSpec(),
-                selector(client));
-    }
-
-    private static Map<String, String> selector(KubernetesClient client) {
-        return client.services().inNamespace("default").withLabel("app", "web").list().getItems().getFirst().getSpec()
-                .getSelector();
     }
 
     private static String backfillFrom(int year) {
@@ -367,13 +222,6 @@ class GuardUpgradeTest {
         return all;
     }
 
-    private static JsonNode guardStatus(KubernetesClient client) {
-        Resource<GenericKubernetesResource> service = client
-                .genericKubernetesResources("highlander.plexobject.io/v1", "WorkloadService").inNamespace("default")
-                .withName("service");
-        return Inventory.JSON.valueToTree(service.get()).at("/status/guard");
-    }
-
     private static List<String> outdatedPods(ConsoleClient console, String workload)
             throws IOException, InterruptedException {
         return console.json("/api/workloads/" + workload).at("/data/details/outdatedPods").valueStream()
@@ -382,9 +230,5 @@ class GuardUpgradeTest {
 
     private static List<Pod> pods(KubernetesClient client, String workload) {
         return client.pods().inNamespace("default").withLabel("app", workload).list().getItems();
-    }
-
-    private static List<String> names(List<Pod> pods) {
-        return pods.stream().map(pod -> pod.getMetadata().getName()).sorted().toList();
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.workloads.internal.guard.inject.Manifest;
 import dev.highlander.workloads.internal.guard.inject.Uninjector;
 import java.io.IOException;
@@ -94,7 +93,8 @@ class InjectUpgradeTest {
         String injected = inject(release.build(), directory, original);
         assertAnnotationsWereRead(injected);
         assertThat(injected)
-                .contains(release.isAtLeast(Release.V0_4_0) ? "web-standby" : StandbyScaler.REPLICAS + ": \"3\"");
+                .contains(
+                        release.isAtLeast(Release.V0_4_0) ? "web-standby" : "highlander.plexobject.io/replicas: \"3\"");
         assertThat(objects(injected)).filteredOn(object -> object.at("/metadata/annotations")
                 .has("highlander.plexobject.io/original")).hasSize(3);
 

@@ -35,8 +35,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A release runs workloads of every kind with real processes, and the working tree takes over. */
 @Tag("integration")
@@ -71,18 +69,7 @@ class UpgradeTest {
 
     @Test
     void aNewControllerRestartsNoPodOfTheLatestRelease() throws Exception {
-        assertANewControllerRestartsNoPodOf(Release.LATEST);
-    }
-
-    @ParameterizedTest
-    @Tag("long")
-    @EnumSource(from = "V0_2_0", to = "V0_9_0")
-    void aNewControllerRestartsNoPodOfAnEarlierRelease(Release release) throws Exception {
-        assertANewControllerRestartsNoPodOf(release);
-    }
-
-    private void assertANewControllerRestartsNoPodOf(Release release) throws Exception {
-        Build build = release.build();
+        Build build = Release.LATEST.build();
         Map<String, List<String>> timelines = new TreeMap<>();
         try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
             Before before;
@@ -95,10 +82,8 @@ class UpgradeTest {
                         .filteredOn(record -> !record.getSpec().completion().fingerprint().isEmpty()).hasSize(2));
                 names("done").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
                 awaitLong().until(() -> names("done").stream().allMatch(name -> pods(client, name).isEmpty()));
-                if (release.isAtLeast(Release.V0_3_0)) {
-                    for (String name : names("done")) {
-                        timelines.put(name, awaitStoredTimeline(name, console, client));
-                    }
+                for (String name : names("done")) {
+                    timelines.put(name, awaitStoredTimeline(name, console, client));
                 }
                 before = observe(console, client);
             }
@@ -115,40 +100,9 @@ class UpgradeTest {
 
     @Test
     @Tag("long")
-    void aNewControllerRestartsNoPodOfTheFirstReleaseAndUsesTheNewRenderingForTheNextPod() throws Exception {
-        Build release = Release.V0_1_0.build();
-        try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
-            Before before;
-            try (Child old = cluster.controller(release, "old")) {
-                before = run(new ConsoleClient(old), client);
-            }
-            assertThat(client.pods().inNamespace("default").list().getItems()).noneMatch(UpgradeTest::hasNewRendering);
-            try (Child first = cluster.controller(Build.current(), "first")) {
-                assertUndisturbed(before, new ConsoleClient(first), client);
-            }
-            // The second one finds objects that both versions have written to.
-            try (Child second = cluster.controller(Build.current(), "second")) {
-                ConsoleClient console = new ConsoleClient(second);
-                assertUndisturbed(before, console, client);
-
-                List<String> replaced = names("daemon", "always", "service", "set");
-                names("daemon", "always")
-                        .forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
-                // Kubernetes would make the successor of a deleted pod from the old template, before any controller can change that.
-                for (String name : names("service", "set")) {
-                    console.post(name, "restart");
-                }
-                assertReplacedOnce(replaced, before, console, client);
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void aNewUpAdoptsEveryPodAndUsesTheNewRenderingAtARestart(Release release) throws Exception {
+    void aNewUpAdoptsEveryPodAndReplacesItOnceAtARestart() throws Exception {
         Before before;
-        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
+        try (Child old = cluster.up(Release.LATEST.build()); KubernetesClient client = cluster.client()) {
             before = run(new ConsoleClient(old), client);
             old.kill();
         }
@@ -244,8 +198,6 @@ class UpgradeTest {
     private static Map<String, String> phases(ConsoleClient console) throws IOException, InterruptedException {
         Map<String, String> phases = new TreeMap<>();
         console.workloads().forEach((name, status) -> phases.put(name, status.path("phase").asText()));
-        // 0.1.0 wrongly says Scheduled during a run that was started by hand.
-        names("cron").forEach(phases::remove);
         return phases;
     }
 
@@ -291,7 +243,6 @@ class UpgradeTest {
         return client.pods().inNamespace("default").withLabel("app", workload).list().getItems();
     }
 
-    /** Since 0.2.0. */
     private static boolean hasNewRendering(Pod pod) {
         return pod.getMetadata().getAnnotations().containsKey(PROGRAM);
     }

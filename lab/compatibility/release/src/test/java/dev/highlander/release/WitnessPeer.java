@@ -36,9 +36,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * One version's side of the witness protocol, for two Leases. The main method runs on the classes of 0.3.0 or later, so this class may use only what those
- * and the working tree both have. Its arguments are {@code holder} or {@code witness}, a kubeconfig, the directory for the holder's state,
- * and the release.
+ * One version's side of the witness protocol, for two Leases. The main method runs on the classes of the latest release, so this class may use only what that
+ * and the working tree both have. Its arguments are {@code holder} or {@code witness}, a kubeconfig, and the directory for the holder's state.
  */
 final class WitnessPeer implements AutoCloseable {
     /** Its holder asks the witness to vouch. */
@@ -69,9 +68,7 @@ final class WitnessPeer implements AutoCloseable {
                 peer.hold();
                 peer.assertATakerNeedsTheWitness();
             } else {
-                String random = Datagrams.random();
-                boolean knowsHeartbeats = Release.valueOf(arguments[3]).isAtLeast(Release.V0_4_0);
-                peer.witnessUntil(knowsHeartbeats ? Witness.controllerId(random) : random, () -> false);
+                peer.witnessUntil(Witness.controllerId(Datagrams.random()), () -> false);
             }
         }
     }

@@ -9,8 +9,8 @@ import dev.highlander.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
 
 /** In a rolling upgrade, holders, witnesses and takers of two versions share a Lease and exchange datagrams. */
 @Tag("integration")
@@ -18,12 +18,11 @@ class WitnessUpgradeTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @Releases(from = Release.V0_3_0)
-    void aReleasedHolderAndTakerUseANewWitness(Release release) throws Exception {
+    @Test
+    void aReleasedHolderAndTakerUseANewWitness() throws Exception {
         try (TestCluster cluster = TestCluster.start();
                 WitnessPeer current = new WitnessPeer(cluster.kubeconfig(), directory);
-                Child holder = start(release, "holder", cluster);
+                Child holder = start("holder", cluster);
                 WitnessServer _ = current.witnessUntil(Witness.controllerId("new"), () -> !holder.isAlive())) {
             holder.awaitSuccess();
 
@@ -33,26 +32,24 @@ class WitnessUpgradeTest {
         }
     }
 
-    @ParameterizedTest
-    @Releases(from = Release.V0_3_0)
-    void aNewHolderAndTakerUseAReleasedWitness(Release release) throws Exception {
+    @Test
+    void aNewHolderAndTakerUseAReleasedWitness() throws Exception {
         try (TestCluster cluster = TestCluster.start();
                 WitnessPeer current = new WitnessPeer(cluster.kubeconfig(), directory);
-                Child _ = start(release, "witness", cluster)) {
+                Child _ = start("witness", cluster)) {
             current.hold();
 
             current.assertATakerNeedsTheWitness();
-            assertThat(current.read(WitnessPeer.VOUCHED).writeInterval().isZero())
-                    .as("writes every renewal, because a witness of 0.3.0 would call it silent")
-                    .isEqualTo(release == Release.V0_3_0);
+            assertThat(current.read(WitnessPeer.VOUCHED).writeInterval()).isPositive();
             assertThat(new WitnessedLease(current.read(WitnessPeer.VOUCHED)).witnesses()).singleElement()
                     .extracting(Witness::name, Witness::place, Witness::node, Witness::zone)
                     .containsExactly("witness", "witness-uid", "node-b", "zone-b");
         }
     }
 
-    private Child start(Release release, String role, TestCluster cluster) throws IOException, InterruptedException {
-        return release.build().start(directory.resolve(role + ".log"), WitnessPeer.class, role, cluster.kubeconfig(),
-                directory, release);
+    private Child start(String role, TestCluster cluster) throws IOException, InterruptedException {
+        return Release.LATEST.build().start(directory.resolve(role + ".log"), WitnessPeer.class, role,
+                cluster.kubeconfig(),
+                directory);
     }
 }

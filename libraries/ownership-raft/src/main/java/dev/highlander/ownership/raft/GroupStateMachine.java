@@ -326,7 +326,7 @@ final class GroupStateMachine extends BaseStateMachine {
             commitListeners.forEach(listener -> listener.accept(took));
         }
         outcomes.forEach(outcome -> outcome.freed().forEach(listeners::wake));
-        List<Reply> replies = ShortReplies.shorten(entry.getStateMachineLogEntry().getClientId(), logged.commands(),
+        List<Reply> replies = ShortReplies.shorten(logged.commands(),
                 outcomes.stream().map(GroupState.Outcome::reply).toList());
         if (replies.size() == 1
                 && logged.commands().getFirst() instanceof Command.Adopt(int version, Set<String> members)

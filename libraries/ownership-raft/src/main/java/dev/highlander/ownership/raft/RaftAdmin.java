@@ -268,10 +268,6 @@ public final class RaftAdmin implements AutoCloseable {
         } catch (IOException e) {
             throw failure("backup", e);
         }
-        if (reply.getMessage().getContent().isEmpty()) {
-            throw new RaftException(
-                    "raft group " + group + ": backup: the leader is older than 0.6.0; upgrade it first");
-        }
         return BackupFile.write(file, group,
                 current.all().stream().map(peer -> RaftMember.parse(peer.getId() + "=" + peer.getAddress())).toList(),
                 reply.getMessage().getContent().toByteArray()).last().getIndex();

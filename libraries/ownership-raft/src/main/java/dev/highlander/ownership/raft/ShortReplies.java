@@ -8,19 +8,15 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
  * Omits the written value from the reply to a put, and restores it on the client. Every node keeps each reply in its
  * retry cache for ten seconds, and would otherwise hold all values of that period in its heap.
  *
- * <p>Release 0.3.0 expects the value. A client therefore opts in through its client id, which is logged with the
- * command: a UUID of version 8 instead of Ratis' version 4.
+ * <p>A leader of 0.10.0 omits it only for a client whose id is a UUID of version 8, instead of Ratis' version 4.
  */
 final class ShortReplies {
     private static final int VERSION = 8;
-    /** Where a UUID has its version: the upper half of this byte. */
-    private static final int VERSION_BYTE = 6;
 
     private ShortReplies() {}
 
@@ -32,10 +28,9 @@ final class ShortReplies {
                         random.getLeastSignificantBits()));
     }
 
-    /** Omits the values, if the client has opted in. */
-    static List<Reply> shorten(ByteString client, List<Command> commands, List<Reply> replies) {
-        boolean restores = client.size() > VERSION_BYTE && (client.byteAt(VERSION_BYTE) & 0xFF) >> 4 == VERSION;
-        return restores ? withValues(commands, replies, ignored -> "") : replies;
+    /** Omits the values. */
+    static List<Reply> shorten(List<Command> commands, List<Reply> replies) {
+        return withValues(commands, replies, ignored -> "");
     }
 
     /** The whole replies, whether they were shortened or not. */

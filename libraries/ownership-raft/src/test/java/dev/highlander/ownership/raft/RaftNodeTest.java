@@ -222,24 +222,24 @@ class RaftNodeTest {
     }
 
     @Test
-    void onlyAWriterOfAnEarlierReleaseGetsItsValueBackFromTheLeader() throws Exception {
+    void theLeaderOmitsTheWrittenValueAndTheWriterRestoresIt() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
             RaftReplica leader = group.leader();
             assertThat(get(leader.map().put("key", "value")).value()).isEqualTo("value");
-            assertThat(replyToAWrite(group.node("n0"), ShortReplies.clientId())).doesNotContain("value");
-            assertThat(replyToAWrite(group.node("n0"), ClientId.randomId())).contains("value");
+            assertThat(replyToAWrite(group.node("n0"))).doesNotContain("value");
         }
     }
 
-    private static String replyToAWrite(RaftNode node, ClientId client) throws Exception {
+    private static String replyToAWrite(RaftNode node) throws Exception {
         byte[] command = CommandCodec.encode(new Command.Put("key", "value", Command.Condition.NONE),
                 CommandCodec.OLDEST);
         return get(node.server()
-                .submitClientRequestAsync(RaftClientRequest.newBuilder().setClientId(client).setCallId(1)
-                        .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
-                        .setType(RaftClientRequest.writeRequestType())
-                        .setMessage(Message.valueOf(ByteString.copyFrom(command)))
-                        .build()))
+                .submitClientRequestAsync(
+                        RaftClientRequest.newBuilder().setClientId(ShortReplies.clientId()).setCallId(1)
+                                .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
+                                .setType(RaftClientRequest.writeRequestType())
+                                .setMessage(Message.valueOf(ByteString.copyFrom(command)))
+                                .build()))
                 .getMessage().getContent().toStringUtf8();
     }
 

@@ -15,14 +15,10 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.RedisServer;
-import io.lettuce.core.ScriptOutputType;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -194,26 +190,6 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
     }
 
     @Test
-    void theScriptOfVersion030AndThisOneExcludeEachOtherAndShareTheEpoch() throws IOException {
-        HolderId odd = HolderId.of("a\"\\/é", "1");
-        Duration minute = Duration.ofMinutes(1);
-        assertThat(Waiting.get(store.acquire(lease, odd, minute))).isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
-        assertThat(oldScript("acquire", "old#1", "")).startsWith("H", "1", odd.toString());
-        // Without the key, only the companion keeps it out.
-        String value = server.raw(raw -> raw.getdel(lease.value()));
-        assertThat(oldScript("acquire", "old#1", "")).startsWith("H", "1");
-        server.raw(raw -> raw.set(lease.value(), value));
-        assertThat(Waiting.get(store.release(lease, odd, new Epoch(1)))).isEqualTo(new LeaseAnswer.Released(true));
-
-        assertThat(oldScript("acquire", "old#1", "")).containsExactly("G", "2");
-        assertThat(Waiting.get(store.acquire(lease, ann, minute))).isInstanceOf(LeaseAnswer.Held.class);
-        assertThat(Waiting.get(store.release(lease, odd, new Epoch(1)))).isEqualTo(new LeaseAnswer.Released(false));
-        assertThat(oldScript("renew", "old#1", "2")).containsExactly("R");
-        assertThat(oldScript("release", "old#1", "2")).containsExactly("D", "1");
-        assertThat(Waiting.get(store.acquire(lease, ann, minute))).isEqualTo(new LeaseAnswer.Granted(new Epoch(3)));
-    }
-
-    @Test
     void anEndedSubscriptionHearsNothing() {
         List<LeaseName> heard = new ArrayList<>();
         AtomicInteger other = new AtomicInteger();
@@ -240,17 +216,6 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
         assertThatThrownBy(() -> store.read(lease).toCompletableFuture().join())
                 .isInstanceOf(CompletionException.class).hasCauseInstanceOf(LeaseStoreException.class)
                 .hasMessageContaining("closed");
-    }
-
-    private List<Object> oldScript(String operation, String holder, String epoch) throws IOException {
-        try (InputStream script = Objects.requireNonNull(getClass().getResourceAsStream("lease-0.3.0.lua"))) {
-            byte[] text = script.readAllBytes();
-            List<List<Object>> answers = server.raw(raw -> raw.eval(text, ScriptOutputType.MULTI,
-                    new String[]{lease.value(), "{" + lease + "}:epoch"}, "channel", "default", operation, holder,
-                    epoch,
-                    operation.equals("release") ? "0" : "60000", "", lease.value()));
-            return answers.getFirst();
-        }
     }
 
     /** How many calls of the script this server has had. */

@@ -23,7 +23,7 @@ final class Releases {
     /**
      * What a worker reports of its moves.
      *
-     * @param epoch up to which everything is released; all that a manager before 0.6.0 reads
+     * @param epoch up to which everything is released
      * @param partial what is released beyond that
      */
     record Progress(long epoch, @Nullable PartialRelease partial) {

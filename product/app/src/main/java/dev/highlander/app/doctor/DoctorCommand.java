@@ -147,7 +147,6 @@ public final class DoctorCommand implements Callable<Integer> {
                     new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
             report.run("crds", new CrdCheck(client));
             report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
-            report.run("gates", new GateCheck(client, namespace));
             report.run("budgets", new BudgetCheck(client, namespace)::findings);
             checkFailover(loaded, client, report);
         }
@@ -250,7 +249,6 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("crds", new CrdCheck(client));
         report.run("removal", new RemovalCheck(client, InstantSource.system().instant())::findings);
         report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
-        report.run("gates", new GateCheck(client, config.namespace()));
         report.run("budgets", new BudgetCheck(client, config.namespace())::findings);
         if (!config.notifications().receivers().isEmpty()) {
             report.run("notify", new NotificationCheck(client, Clusters.podNamespace(client).orElse(config.namespace()),

@@ -96,7 +96,7 @@ final class ArchiveFollower {
             if (e.code() != 404) {
                 throw e;
             }
-            return MissingNode.getInstance(); // A controller of 0.7.0, or an unknown name, which reading the pod reports.
+            return MissingNode.getInstance(); // An unknown name, which reading the pod reports.
         }
     }
 

@@ -159,7 +159,7 @@ final class Description {
                 + (message.isEmpty() ? "" : "; " + message);
     }
 
-    /** The pods of a workload that have the gate of version 0.2.0, with the remedy. */
+    /** The pods of a workload whose guard is outdated, with the remedy. */
     static Optional<String> outdatedPods(JsonNode workload) {
         List<String> pods = workload.at("/details/outdatedPods").valueStream().map(JsonNode::asText).toList();
         return pods.isEmpty()

@@ -5,7 +5,6 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -190,27 +189,6 @@ public abstract class OrderCommand extends ConsoleCommand {
 
         @Option(names = "--set", paramLabel = "NAME=VALUE", description = "Set one of the cron job's parameters for this run. Can be repeated.")
         List<String> values = new ArrayList<>();
-
-        /** An older controller would ignore the values and start the run. It reports no parameters. */
-        @Override
-        void check(ConsoleClient console, String name) throws IOException, InterruptedException {
-            if (values.isEmpty()) {
-                return;
-            }
-            JsonNode workload;
-            try {
-                workload = console.get("api/workloads/" + name + "/detail", choice.query(name));
-            } catch (ConsoleClient.RefusedException e) {
-                if (e.code() == HttpURLConnection.HTTP_FORBIDDEN) {
-                    return; // A controller that knows the role run also checks parameters.
-                }
-                throw e;
-            }
-            if (!workload.path("details").has("parameters")) {
-                throw new UserError(name + " has no parameters to --set; declare them under `parameters` in a cron job,"
-                        + " which needs controllers of version 0.7.0 or later");
-            }
-        }
 
         /** A backfill is stored in the record, which only controllers write. */
         @Override

@@ -56,7 +56,7 @@ record StopBlockers(ConsoleClient console) {
             return String.join("; ", blockers);
         } catch (ConsoleClient.RefusedException e) {
             return e.code() == HttpURLConnection.HTTP_NOT_FOUND
-                    ? "only `highlander up` of version 0.9.0 or later can tell"
+                    ? "only `highlander up` can tell"
                     : String.valueOf(e.getMessage());
         } catch (UserError e) {
             return String.valueOf(e.getMessage());

@@ -7,7 +7,6 @@ import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.internal.Rollout;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,22 +40,13 @@ final class WaitOptions {
         if (!wait) {
             return;
         }
-        try {
-            JsonNode rollout = console.get("api/rollout/" + name, query);
-            for (JsonNode copy : rollout.path("copies")) {
-                beforeOrder(console, order, copy.asText(), Map.of("kind", "process"));
-            }
-            if (!rollout.has("copies")) {
-                awaited.add(
-                        new Awaited(name, query, new OrderProgress(order, JSON.treeToValue(rollout, Rollout.class))));
-            }
-        } catch (ConsoleClient.RefusedException e) {
-            if (e.code() != HttpURLConnection.HTTP_NOT_FOUND) {
-                throw e;
-            }
-            // This throws if it is the workload that is unknown, and not the route.
-            JsonNode _ = console.get("api/workloads/" + name + "/detail", query);
-            throw new UserError("--wait needs controllers of version 0.9.0 or later; " + name + " is unchanged");
+        JsonNode rollout = console.get("api/rollout/" + name, query);
+        for (JsonNode copy : rollout.path("copies")) {
+            beforeOrder(console, order, copy.asText(), Map.of("kind", "process"));
+        }
+        if (!rollout.has("copies")) {
+            awaited.add(
+                    new Awaited(name, query, new OrderProgress(order, JSON.treeToValue(rollout, Rollout.class))));
         }
     }
 

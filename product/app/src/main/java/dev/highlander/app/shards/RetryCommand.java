@@ -70,7 +70,7 @@ final class RetryCommand extends ClusterCommand {
         Map<String, Integer> queued = new HashMap<>();
         if (!progress.follow(() -> collect(client, division, request, queued), this::printProgress)) {
             printProgress("highlander: no response within " + progress.timeout
-                    + "; the request stays until a worker of 0.6.0 or later sees it");
+                    + "; the request stays until a worker sees it");
             return ExitCode.SOFTWARE;
         }
         int count = queued.values().stream().mapToInt(Integer::intValue).sum();

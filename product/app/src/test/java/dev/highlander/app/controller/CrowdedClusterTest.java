@@ -113,8 +113,6 @@ class CrowdedClusterTest {
                 crowd("/apis/apps/v1/deployments", "managed-by=k8-highlander", 25_000, managed, template),
                 crowd("/apis/apps/v1/deployments", "highlander.plexobject.io/injected=true", 25_000, injected,
                         template),
-                crowd("/apis/apps/v1/deployments", "highlander.plexobject.io/barrier", 25_000,
-                        "'highlander.plexobject.io/barrier':'b'", template),
                 crowd(OURS + "workloadrecords", "managed-by=k8-highlander", 100_000, managed, "'spec':{}"),
                 crowd("/apis/shard.io/v1/shardconfigs", "", 10_000, "", "'spec':{'minShards':2,'maxShards':10}"),
                 crowd("/apis/shard.io/v1/shardinstances", "", 100_000, "",

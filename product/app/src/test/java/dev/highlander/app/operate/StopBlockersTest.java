@@ -50,7 +50,7 @@ class StopBlockersTest {
 
         assertThat(blockers.verdict()).isEqualTo("any one server may be stopped now");
         assertThat(blockers.verdict()).isEqualTo("do not stop a server now: server two is down; so is three");
-        assertThat(blockers.verdict()).startsWith("do not stop").contains("0.9.0");
+        assertThat(blockers.verdict()).startsWith("do not stop").contains("only `highlander up` can tell");
     }
 
     private boolean await(Duration timeout, Reply... script) throws IOException {

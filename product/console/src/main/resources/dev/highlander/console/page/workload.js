@@ -100,7 +100,7 @@ function status(w) {
     w.details.failoverPhase ? h('p', { class: 'cause care', id: 'failover' }, badge('care', `Failover: ${w.details.failoverPhase}`), ' ',
       w.details.failoverMessage === w.cause.message ? '' : w.details.failoverMessage) : '',
     w.lastError && !w.cause.message.includes(w.lastError) ? h('p', { class: 'error past' }, `Last error: ${w.lastError}`) : '',
-    w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
+    w.details.outdatedPods ? h('p', { class: 'cause care' }, `An outdated guard is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
     warnings(w),
     (w.lastExit?.exitCode || w.lastExit?.message) && !w.healthy ? lastExit(w.lastExit) : '',
     layout.hostOnly ? hostFacts(w) : h('dl', { class: 'facts' },

@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tells the pod's probes that the agent has reached the API server, or leaves a warning for them if it cannot. In a manifest of version 0.3.0 the pod's
- * other containers wait for that, so it takes only seconds either way: one of them may be the proxy without which the agent cannot.
+ * Tells the pod's probes that the agent has reached the API server, or leaves a warning for them if it cannot.
  */
 record AgentStartup(PodFiles files) {
     static final String UNREACHABLE = "the guard's agent has not reached the API server. If a NetworkPolicy denies egress by default, allow this pod"

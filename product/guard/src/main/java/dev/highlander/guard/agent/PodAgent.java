@@ -6,7 +6,6 @@ import dev.highlander.guard.agent.PodLayout.Variable;
 import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.internal.Drill;
 import dev.highlander.guard.internal.GateEvents;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.internal.api.AgentTokens;
 import dev.highlander.guard.internal.api.InClusterApi;
 import dev.highlander.guard.internal.api.WatchCache;
@@ -62,7 +61,6 @@ public final class PodAgent implements Agent.Listener {
     private final AgentParts parts;
     private final ProbeServer probes;
     private final Drill drill;
-    private final StandbyScaler scaler;
     private final Semaphore changed = new Semaphore(0);
     private final Semaphore gatesChanged = new Semaphore(0);
     private final Semaphore roleChanged = new Semaphore(0);
@@ -107,7 +105,6 @@ public final class PodAgent implements Agent.Listener {
                 new ContainerHost(environment.getOrDefault(Variable.POD_IP.name(), ""), context), shared, this,
                 time, context.clock(), this::log);
         this.drill = new Drill(parts.gates::current, duration, time, this::log);
-        this.scaler = new StandbyScaler(api, namespace, environment);
         this.probes = new ProbeServer(files.grantVolume().resolve("probes"), () -> kubernetesVersion, time);
     }
 
@@ -249,9 +246,6 @@ public final class PodAgent implements Agent.Listener {
         new RepeatedTask("read or label the pod", this::log, parts::labelPod, this::keepPod,
                 this::refreshToken, context.upkeep()).start(scope, "own-pod", roleChanged, duration.dividedBy(3));
         scope.start("startup", () -> startup.await(apiHost, apiPort, this::log));
-        if (scaler.isDue()) {
-            repeat("standbys", "scale to the standbys", duration.dividedBy(3), scaler::scale);
-        }
     }
 
     /** After {@link #terminate} it goes on until every program has stopped, however long that takes. */

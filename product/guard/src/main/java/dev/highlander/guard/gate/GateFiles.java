@@ -75,7 +75,7 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
                 values.get(3));
     }
 
-    /** The values of {@link #options} alone, as {@link GateTools#gate} and {@link GateTools#localGate} take them. */
+    /** The values of {@link #options} alone. */
     public List<String> arguments(Duration leaseDuration, Duration grace) {
         long warningCentis = toCentiseconds(leaseDuration) / WARNING_DIVISOR;
         long graceCentis = toCentiseconds(grace);

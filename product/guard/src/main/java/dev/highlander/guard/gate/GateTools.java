@@ -4,7 +4,6 @@ import dev.highlander.guard.internal.NativeGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /** The folder that holds the gate. The gate is a static program, so it takes nothing from the image that it runs in. */
 public record GateTools(Path folder) {
@@ -16,10 +15,9 @@ public record GateTools(Path folder) {
         return folder.resolve("highlander-gate");
     }
 
-    /** Copies the gate into the folder, also under the name by which version 0.2.0's commands run it. */
+    /** Copies the gate into the folder. */
     public void install() throws IOException {
         NativeGate.install(program());
-        link("ld.so");
     }
 
     /** Lets the gate of a container run where it is not PID 1. For a runtime that ends all of a container's processes with the gate. */
@@ -27,52 +25,9 @@ public record GateTools(Path folder) {
         link("subreaper");
     }
 
-    /** The gate of a container, as version 0.2.0 wrote its command; {@link GateFiles#arguments} follow. */
-    public List<String> gate() {
-        return legacyCommand("gate.sh");
-    }
-
-    /** A probe, as version 0.2.0 wrote its command. */
-    public List<String> probe() {
-        return legacyCommand("probe.sh");
-    }
-
-    /** The command that runs the gate outside a container; {@link GateFiles#arguments} follow. */
-    public List<String> localGate() throws IOException {
-        return List.of(program().toString(), "--library-path", folder.toString(), "bash", "-p", folder + "/gate.sh",
-                "--subreaper");
-    }
-
-    /**
-     * Installs the gate.
-     *
-     * @deprecated there are no scripts any more; use {@link #install}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void installScripts() throws IOException {
-        install();
-    }
-
-    /**
-     * Installs the gate.
-     *
-     * @deprecated the gate needs no shell; use {@link #install}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public void installBash() throws IOException {
-        install();
-    }
-
     /** A word for a shell script. */
     public static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
-    }
-
-    private List<String> legacyCommand(String script) {
-        return List.of(folder + "/ld.so", "--library-path", folder.toString(), folder + "/bash", "-p",
-                folder + "/" + script);
     }
 
     private void link(String name) throws IOException {

@@ -726,22 +726,6 @@ abstract class GateContract {
         }
     }
 
-    @Test
-    void theCommandsOfVersion020StillWork() throws Exception {
-        Process gate = rig.start(words(rig.tools.gate(), rig.files.arguments(LEASE, Duration.ofSeconds(30)),
-                List.of("sh", "-c", IDLE)));
-        rig.status(State.WAITING);
-        assertThat(oldProbe("startup", "1", "exec", "true")).isOne();
-        assertThat(oldProbe("standby", "0", "exec", "false")).isZero();
-        assertThat(oldProbe("post-start", "0", "exec", "touch", "hooked")).isZero();
-
-        rig.grant(1, HOUR);
-        assertThat(oldProbe("startup", "60", "exec", "test", "-e", "hooked")).isZero();
-        assertThat(oldProbe("standby", "0", "exec", "false")).isOne();
-        gate.toHandle().destroy();
-        assertThat(gate.waitFor()).isEqualTo(143);
-    }
-
     private Process gate(Duration lease, Duration grace, String script) throws IOException {
         return rig.start(words(List.of(rig.tools.program().toString(), "run", "--container"),
                 rig.files.options(lease, grace), List.of("--", "sh", "-c", script)));
@@ -753,10 +737,5 @@ abstract class GateContract {
 
     private static long bootClock() throws IOException {
         return Long.parseLong(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", ""));
-    }
-
-    private int oldProbe(String kind, String wait, String... action) throws Exception {
-        return rig.start(words(rig.tools.probe(), List.of(rig.files.statusFile().toString(), kind, wait, "0", "0"),
-                List.of(action))).waitFor();
     }
 }

@@ -16,7 +16,7 @@ import java.util.Random;
  * every slot must soon have exactly one stable owner. Then one worker joins and one leaves, with close to the minimal
  * number of moves.
  *
- * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. The last moves check
+ * <p>Tasks are slow, fail or kill their worker. The last moves check
  * that a slow task delays only its slot, and is interrupted when its lease ends.
  */
 public final class ShardSimulation {
@@ -94,9 +94,6 @@ public final class ShardSimulation {
     private void start(String name, String pod) {
         SimulatedWorker worker = new SimulatedWorker(events, server, chance, checker, name, pod,
                 config.healthCheckInterval(), mistake);
-        if (!calm && chance.nextInt(3) == 0) {
-            worker.machine.writeLegacyStatus();
-        }
         worker.machine.stray(50);
         workers.add(worker);
     }

@@ -2,7 +2,6 @@ package dev.highlander.sharding.simulator;
 
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.shard.ShardInstance;
-import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.sharding.ShardStore;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -30,7 +29,6 @@ final class SimulatedMachine implements TimeSource, ShardStore {
     private boolean cut;
     private boolean dead;
     private long told;
-    private boolean legacy;
     /** One write in this many is delayed and loses its response; 0 for none. */
     private int strayOdds;
     private Duration responseDelay = Duration.ZERO;
@@ -116,11 +114,6 @@ final class SimulatedMachine implements TimeSource, ShardStore {
         responseDelay = Duration.ZERO;
     }
 
-    /** From now on its statuses have only the fields that a worker of 0.5.0 writes. */
-    void writeLegacyStatus() {
-        legacy = true;
-    }
-
     void die() {
         dead = true;
         server.unwatch(watcher);
@@ -171,14 +164,7 @@ final class SimulatedMachine implements TimeSource, ShardStore {
 
     @Override
     public ShardInstance updateStatus(ShardInstance shard) {
-        return write(() -> server.update(legacy ? shard.with(legacy(shard.statusOrSilent())) : shard, true));
-    }
-
-    private static ShardInstanceStatus legacy(ShardInstanceStatus status) {
-        return new ShardInstanceStatus(status.phase(), status.epoch(), status.holder(), status.candidate(),
-                status.heartbeat(), status.leaseMillis(), status.lastHeartbeat(), status.load(), status.capacity(),
-                status.queueDepth(), status.keys(), status.assignedResources(), status.processed(), status.failed(),
-                status.deadLetters(), status.conditions());
+        return write(() -> server.update(shard, true));
     }
 
     @Override

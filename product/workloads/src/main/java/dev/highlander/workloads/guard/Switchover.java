@@ -110,9 +110,10 @@ public final class Switchover {
     /** Without the deletion the gate stops the program by itself. Returns what the user should know, as the end of a sentence. */
     private static String deleteHolder(KubernetesClient client, List<Pod> pods, LeaseRecord record) {
         String uid = record.get(Field.POD_UID);
-        // The gate of version 0.2.0 hangs on some stop signals.
+        // An outdated gate may hang on some stop signals.
         Optional<Pod> holder = pods.stream()
-                .filter(pod -> uid.equals(pod.getMetadata().getUid()) && !GateVersion.isBash(pod)).findFirst();
+                .filter(pod -> uid.equals(pod.getMetadata().getUid()) && !GateVersion.guardsOnlyMain(pod.getSpec()))
+                .findFirst();
         try {
             holder.ifPresent(pod -> client.raw(
                     "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName(),

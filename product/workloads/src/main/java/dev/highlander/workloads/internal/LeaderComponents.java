@@ -94,7 +94,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
                 new LabelReconciler(leader, authority, context.injected, context.guards, context.settings,
-                        context.registries, () -> context.controllerPods.get(), context.time),
+                        context.registries, context.time),
                 runs, attempts, notifier(context, leader, authority));
     }
 

@@ -243,18 +243,14 @@ public final class LeaderTerm implements AutoCloseable {
         }
     }
 
-    /** An object that version 0.2.0 has injected has no label, and is found by its Lease. */
     private void leaseChanged(String lease, boolean renewal) {
         if (renewal) {
             return;
         }
         Optional<WorkloadKey> owner = context.holders.workloadOf(lease);
-        String namespace = lease.substring(0, lease.indexOf('/'));
         if (owner.isPresent()) {
             enqueue(owner.get());
             enqueueGuard(owner.get());
-        } else if (context.settings.everyNamespace() || context.settings.namespace().equals(namespace)) {
-            InjectedWorkload.keyOf(namespace, lease.substring(namespace.length() + 1)).ifPresent(queue::enqueue);
         }
     }
 

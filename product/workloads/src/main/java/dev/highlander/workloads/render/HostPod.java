@@ -34,7 +34,7 @@ final class HostPod {
             pod.getSpec().setAutomountServiceAccountToken(false);
         }
         if (template.failsOver()) {
-            // A node of 0.7.0 would run the program without its gate.
+            // Only a node with this label can run the program below its gate.
             pod.getSpec().getNodeSelector().put(HostProgram.FAILOVER_NODE_LABEL, "true");
         }
         return pod;

@@ -16,7 +16,6 @@ import dev.highlander.workloads.guard.SharedStore;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.internal.guard.pod.AgentResources;
 import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
-import dev.highlander.workloads.internal.guard.pod.KeptGuard;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -111,20 +110,6 @@ public final class WorkloadGuard {
         }
         return Rendered.of(
                 new ServiceBuilder(service).editSpec().removeFromSelector(PodLayout.ROLE_LABEL).endSpec().build());
-    }
-
-    /**
-     * Keeps the agent's image that an object has, and a guard of version 0.2.0 or 0.3.0, unless its pods are replaced anyway.
-     *
-     * @deprecated it cannot take the gates out of a {@code wanted} whose sidecars have them; the controller keeps an old guard by itself
-     */
-    @Deprecated
-    public static void keepImage(HasMetadata present, HasMetadata wanted) {
-        if (KeptGuard.canStay(present, new MarkedObject(wanted).annotation(Marks.TEMPLATE))) {
-            KeptGuard.keep(present, wanted);
-        } else {
-            KeptGuard.keepImage(present, wanted);
-        }
     }
 
     /** The part that fingerprints cover: what the spec asks for, whether or not its pod qualifies. */

@@ -180,14 +180,13 @@ final class Cluster implements TimeSource {
         return Optional.of(stored);
     }
 
-    /** An {@code oldAgent} is one of version 0.4.0. */
-    LeaseObject leaseFrom(Machine node, String name, boolean oldAgent) {
+    LeaseObject leaseFrom(Machine node, String name) {
         return new LeaseObject() {
             @Override
             public Optional<LeaseRecord> read() throws IOException {
                 node.connect();
                 return Optional.ofNullable(leases.get(name))
-                        .map(found -> mistake.decorate(found, node, oldAgent, Cluster.this));
+                        .map(found -> mistake.decorate(found, node, Cluster.this));
             }
 
             @Override

@@ -31,8 +31,6 @@ final class ControlPlane {
     final class Replica {
         final String group;
         final Shape.Placement placement;
-        /** Whether its pods are of version 0.4.0. */
-        boolean old;
         /** Where its next pod lands, if a fault has chosen that. */
         Optional<Machine> nextNode = Optional.empty();
         private final long wantedFrom;
@@ -83,10 +81,6 @@ final class ControlPlane {
             replicas.add(new Replica("web", shape.placement(), wantedFrom,
                     own -> new GuardedPodModel(cluster, own, template)));
             wantedFrom += 10_000;
-        }
-        if (cluster.scenario == Scenario.MIXED_VERSIONS) {
-            replicas.getFirst().old = true;
-            replicas.getLast().old = true;
         }
     }
 

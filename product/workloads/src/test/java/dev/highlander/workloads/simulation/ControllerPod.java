@@ -72,9 +72,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
     void beginTerm() {
         WatchedLeases watch = new WatchedLeases(_ -> seen, cluster);
         watch.witness(promises.orElseThrow());
-        if (!replica.old) {
-            watch.trackConnection(() -> connectedSince);
-        }
+        watch.trackConnection(() -> connectedSince);
         WorkloadMemory memory = new WorkloadMemory();
         term = Optional.of(new Term(
                 new GuardObserver(
@@ -127,7 +125,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
 
     @Override
     public LeaseObject lease(String namespace, String lease) {
-        return cluster.leaseFrom(node(), lease, false);
+        return cluster.leaseFrom(node(), lease);
     }
 
     @Override

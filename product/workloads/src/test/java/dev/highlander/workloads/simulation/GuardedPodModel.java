@@ -73,12 +73,12 @@ final class GuardedPodModel extends PodModel {
             if (sidecar.start()) {
                 Files.writeString(Files.createDirectories(folder).resolve("started"), "");
                 agent = Optional.of(new SimulatedAgent(new SimulatedAgent.Host(object.environment(), this::send,
-                        lease -> cluster.leaseFrom(node(), lease, replica.old), cluster.networkFrom(node()), gate,
+                        lease -> cluster.leaseFrom(node(), lease), cluster.networkFrom(node()), gate,
                         folder,
                         file -> memory.computeIfAbsent(file, _ -> new Memory()), node().bootId, cluster::unique,
                         cluster,
                         cluster.clock, line -> cluster.log(name + ": " + line)),
-                        replica.old ? Mistake.OLD_AGENT + cluster.unique() + "-m" : Witness.agentId(cluster.unique())));
+                        Witness.agentId(cluster.unique())));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -34,9 +34,6 @@ enum Mistake {
     /** A replaced standby counts as evidence, although the two other witnesses are a majority. */
     ONE_OF_THREE_IS_EVIDENCE;
 
-    /** An agent of version 0.4.0 makes that last mistake, for the witnesses whose ids begin like its own. */
-    static final String OLD_AGENT = "agent-";
-
     GuardSnapshot decorate(GuardSnapshot real) {
         GuardTarget target = real.target();
         return new GuardSnapshot(
@@ -57,13 +54,13 @@ enum Mistake {
     }
 
     /** The Lease as it is read from a node. With the mistake, a deleted standby of that node looks like the only witness. */
-    LeaseRecord decorate(LeaseRecord real, Machine node, boolean oldAgent, Cluster cluster) {
-        if (this != ONE_OF_THREE_IS_EVIDENCE && !oldAgent) {
+    LeaseRecord decorate(LeaseRecord real, Machine node, Cluster cluster) {
+        if (this != ONE_OF_THREE_IS_EVIDENCE) {
             return real;
         }
         for (Witness witness : new WitnessedLease(real).witnesses()) {
             boolean deleted = cluster.pods.stream().noneMatch(pod -> pod.name.equals(witness.name()) && !pod.deleted);
-            if (deleted && (!oldAgent || witness.id().startsWith(OLD_AGENT)) && witness.node().equals(node.name)) {
+            if (deleted && witness.node().equals(node.name)) {
                 String entry = Stream.of(real.get(Field.WITNESS_QUORUM).split(" ", -1))
                         .filter(listed -> listed.startsWith(witness.name() + ",")).findFirst().orElse("");
                 return entry.isEmpty() ? real : real.with(Field.WITNESS_QUORUM, "").with(Field.WITNESSES, entry);

@@ -13,8 +13,8 @@ enum Scenario {
      * and then something happens that a taker could regard as evidence.
      */
     MAJORITY,
-    /** The same faults with three controllers on three or four nodes, while the standby and one controller are of version 0.4.0. */
-    MIXED_VERSIONS,
+    /** The same faults with three controllers on three or four nodes. */
+    MAJORITY_ON_FEW_NODES,
     /** Any workload and faults with the default install: three controllers on three nodes, so a holder lists the one beside it. */
     THREE_MACHINES,
     /** The same install loses the API server together with a node that is not the holder's. */
@@ -28,7 +28,7 @@ enum Scenario {
         return switch (this) {
             case GENERAL -> Shape.of(random);
             case MAJORITY -> new Shape(random.nextBoolean(), true, Shape.Placement.FREE, 0, true, 6, false);
-            case MIXED_VERSIONS ->
+            case MAJORITY_ON_FEW_NODES ->
                 new Shape(random.nextBoolean(), true, Shape.Placement.FREE, 0, true, 3 + random.nextInt(2), false);
             case THREE_MACHINES, BYSTANDER -> {
                 Shape any = Shape.of(random);
@@ -45,7 +45,7 @@ enum Scenario {
                         new Fault(Kind.POWER_LOSS, at, 120, 1 + random.nextInt(2)));
             }
             case GENERAL, THREE_MACHINES -> Fault.of(shape, random);
-            case MAJORITY, MIXED_VERSIONS -> partitionAndEvidence(shape, random);
+            case MAJORITY, MAJORITY_ON_FEW_NODES -> partitionAndEvidence(shape, random);
         };
     }
 

@@ -90,10 +90,6 @@ public final class RemoteNodes implements NodeStreams, AutoCloseable {
                 .collect(Collectors.joining("&", "?", ""));
         HttpResponse<InputStream> answer = ask(
                 HttpRequest.newBuilder(door(node, "/logArchive/", List.of(namespace, workload), parameters)).build());
-        if (answer.statusCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-            answer.body().close();
-            return InputStream.nullInputStream(); // a node of 0.7.0
-        }
         return logBody(answer);
     }
 

@@ -30,10 +30,6 @@ record FileDigests(Map<String, String> byName, boolean prune) {
         return names;
     }
 
-    boolean hasIncluded() {
-        return byName.keySet().stream().anyMatch(name -> !name.equals(WorkloadFile.MAIN));
-    }
-
     /** One digest of the whole state. */
     String summary() {
         return Digests.of(new TreeMap<>(byName) + " " + prune);

@@ -1,6 +1,5 @@
 package dev.highlander.app.internal.saved;
 
-import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.internal.config.WorkloadFile;
@@ -8,32 +7,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a server before 0.10.0 cannot read in the saved workloads. It would stop leading. */
+/** What a server of 0.10.0 cannot read in the saved workloads. It would stop leading. */
 final class NewFields {
-    private static final List<String> FIELDS = List.of("copies", "lifecycle", "livenessProbe", "readinessProbe",
-            "startupProbe");
+    /** The N of the version 0.N that has added them. */
+    static final int MINOR_VERSION = 11;
 
     private NewFields() {}
 
     static Set<String> in(List<WorkloadFile> files) {
-        Set<String> found = new TreeSet<>();
-        for (WorkloadFile file : files) {
-            for (WorkloadFile.Entry entry : file.entries()) {
-                // A field without a value counts too, because its name is unknown there.
-                if (entry.fields() instanceof Value.Mapping fields) {
-                    FIELDS.stream().filter(fields.members()::containsKey).forEach(found::add);
-                }
-                if (entry.fields().member("schedule")
-                        .filter(schedule -> schedule.describe().equals(CrontabSyntax.MANUAL)).isPresent()) {
-                    found.add(CrontabSyntax.MANUAL);
-                }
-            }
-        }
-        return found;
-    }
-
-    /** The same for a server of 0.10.0. */
-    static Set<String> since11(List<WorkloadFile> files) {
         Set<String> found = new TreeSet<>();
         for (WorkloadFile file : files) {
             for (WorkloadFile.Entry entry : file.entries()) {

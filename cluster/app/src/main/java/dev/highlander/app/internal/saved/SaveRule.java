@@ -24,11 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param previous its files at its last decision; null if it has made none
  * @param fresh whether it has started or its files have changed since then, or it {@link #awaitsReports} still
  * @param peers the other registered servers that have files
- * @param oldServer whether a server is registered that does not know saved workloads
  */
 record SaveRule(@Nullable FileDigests saved, FileDigests local, @Nullable FileDigests previous, boolean fresh,
         boolean leads,
-        List<Peer> peers, boolean oldServer) {
+        List<Peer> peers) {
     /** Another server's last report, with the {@link FileDigests#summary} of its files. */
     record Peer(String files, boolean sinceLastSave) {}
 
@@ -36,9 +35,6 @@ record SaveRule(@Nullable FileDigests saved, FileDigests local, @Nullable FileDi
     record Save(Set<String> files, boolean prune) {}
 
     Optional<Save> decide(Set<String> forced) {
-        if (isBlocked()) {
-            return Optional.empty();
-        }
         boolean agreed = allHaveSameFiles() && !awaitsReports();
         if (saved == null) {
             return leads || !forced.isEmpty()
@@ -62,17 +58,12 @@ record SaveRule(@Nullable FileDigests saved, FileDigests local, @Nullable FileDi
         return files.isEmpty() ? Optional.empty() : Optional.of(new Save(files, saved.prune() && local.prune()));
     }
 
-    /** An old server would run its own file, and prune the workloads of included ones. */
-    boolean isBlocked() {
-        return oldServer && (saved == null || (local.hasIncluded() && !saved.hasIncluded()));
-    }
-
     /** Whether all servers had these files, but one has yet to confirm that after the last save. */
     boolean awaitsReports() {
         return allHaveSameFiles() && !peers.stream().allMatch(Peer::sinceLastSave);
     }
 
     private boolean allHaveSameFiles() {
-        return !oldServer && peers.stream().map(Peer::files).allMatch(local.summary()::equals);
+        return peers.stream().map(Peer::files).allMatch(local.summary()::equals);
     }
 }

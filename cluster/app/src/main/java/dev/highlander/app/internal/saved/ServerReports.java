@@ -69,7 +69,7 @@ public final class ServerReports {
             String report = node.getMetadata().getAnnotations().get(annotation);
             nodes.add(name);
             minorVersions.put(name, minorVersion(node));
-            if (report != null && minorVersion(node) >= 9) {
+            if (report != null) {
                 reports.put(name, Report.parse(report));
             }
         }
@@ -117,11 +117,6 @@ public final class ServerReports {
             }
         });
         return peers;
-    }
-
-    /** The others that are older than 0.9.0, and so do not know saved workloads. */
-    List<String> oldServersBeside(String server) {
-        return olderThan(9, server);
     }
 
     /** The others that are older than 0.{@code minor}.0. Just after its upgrade, a server's own Node still has the old version. */

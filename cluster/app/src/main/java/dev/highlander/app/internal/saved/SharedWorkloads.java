@@ -308,20 +308,17 @@ public final class SharedWorkloads implements WorkloadSupply {
             fresh = true;
             saveFailure = "";
         }
-        List<String> oldServers = reports.oldServersBeside(server.name);
         SaveRule rule = new SaveRule(saved.exists() ? savedFiles : null, files, before, fresh, leads,
-                reports.peersOf(server.name, saved), !oldServers.isEmpty());
-        if (maySave && !rule.isBlocked() && carryOut(rule, forced, saved, local)) {
+                reports.peersOf(server.name, saved));
+        if (maySave && carryOut(rule, forced, saved, local)) {
             return true;
         }
-        boolean runsOwnFiles = !saved.exists() && !(rule.isBlocked() && files.hasIncluded());
+        boolean runsOwnFiles = !saved.exists();
         if (runsOwnFiles) {
             apply(WorkloadSet.of(local.config()).withSeveralServers(reports.areSeveralServers()));
         }
         status = new SaveStatus(saved, "", local, runsOwnFiles || !maySave ? Set.of() : differing,
-                rule.isBlocked()
-                        ? "first upgrade or remove the servers older than 0.9.0: " + String.join(", ", oldServers)
-                        : saveFailure);
+                saveFailure);
         mismatch = differing.isEmpty() ? Optional.empty() : mismatch;
         return false;
     }
@@ -370,7 +367,7 @@ public final class SharedWorkloads implements WorkloadSupply {
             return false;
         }
         List<WorkloadFile> files = next.files().stream().filter(file -> save.files().contains(file.name())).toList();
-        if (!isReadableByAll(NewFields.since11(files), 11) || !isReadableByAll(NewFields.in(files), 10)) {
+        if (!isReadableByAll(NewFields.in(files), NewFields.MINOR_VERSION)) {
             return false;
         }
         try {

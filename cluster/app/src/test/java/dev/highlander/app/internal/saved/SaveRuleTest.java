@@ -29,7 +29,7 @@ class SaveRuleTest {
     @Test
     void filesThatChangedTogetherAreNotSavedIfOneWasOutdated() {
         SaveRule rule = new SaveRule(files("1", "2"), files("3", "3"), files("1", "1"), true, true,
-                List.of(peer(files("1", "2"), true)), false);
+                List.of(peer(files("1", "2"), true)));
         assertThat(rule.decide(Set.of())).isEmpty();
         assertThat(rule.decide(Set.of("shop.yaml")))
                 .contains(new SaveRule.Save(Set.of("blog.yaml", "shop.yaml"), true));
@@ -39,10 +39,10 @@ class SaveRuleTest {
     void aReportFromBeforeTheLastSaveIsNoAgreement() {
         FileDigests old = files("1", "1");
         assertThat(
-                new SaveRule(files("2", "2"), old, old, true, true, List.of(peer(old, false)), false).decide(Set.of()))
+                new SaveRule(files("2", "2"), old, old, true, true, List.of(peer(old, false))).decide(Set.of()))
                 .isEmpty();
         assertThat(
-                new SaveRule(files("2", "2"), old, old, true, true, List.of(peer(old, true)), false).decide(Set.of()))
+                new SaveRule(files("2", "2"), old, old, true, true, List.of(peer(old, true))).decide(Set.of()))
                 .isPresent();
     }
 

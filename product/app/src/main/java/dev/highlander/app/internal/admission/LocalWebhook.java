@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalWebhook implements AutoCloseable {
     /** Identifies these webhooks, whose port differs between the servers of a shared store. */
     public static final String PATH = "/highlander-up";
-    /** The same for workloads. A server of 0.7.0 would reject them, but does not know this path and so skips the webhook. */
+    /** The same for workloads. A server of 0.10.0 that shares the store registers this path. */
     public static final String WORKLOADS_PATH = "/highlander-up-workloads";
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalWebhook.class);

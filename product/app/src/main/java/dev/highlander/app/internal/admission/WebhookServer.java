@@ -56,7 +56,7 @@ public final class WebhookServer implements AutoCloseable {
     /** The same for one that limits each caller, which it knows by its IP address. */
     @FunctionalInterface
     interface PerCaller {
-        byte[] respond(byte[] request, String caller, String path) throws IOException;
+        byte[] respond(byte[] request, String caller) throws IOException;
     }
 
     private WebhookServer(Server server, ServerConnector connector, SslContextFactory.Server tls,
@@ -75,7 +75,7 @@ public final class WebhookServer implements AutoCloseable {
      */
     public static WebhookServer start(InetSocketAddress address, KeyManager own, boolean keepAlive, Webhook webhook)
             throws IOException {
-        return startPerCaller(address, own, keepAlive, (request, _, _) -> webhook.respond(request));
+        return startPerCaller(address, own, keepAlive, (request, _) -> webhook.respond(request));
     }
 
     static WebhookServer startPerCaller(InetSocketAddress address, KeyManager own, boolean keepAlive, PerCaller webhook)
@@ -178,8 +178,7 @@ public final class WebhookServer implements AutoCloseable {
             Connection connection = request.getConnectionMetaData().getConnection();
             threads.put(connection, Thread.currentThread());
             try {
-                byte[] review = webhook.respond(read(request, connection), callerOf(connection),
-                        Request.getPathInContext(request));
+                byte[] review = webhook.respond(read(request, connection), callerOf(connection));
                 budget.charge(connection, (long) CONNECTION_BYTES + review.length);
                 response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
                 response.write(true, ByteBuffer.wrap(review), callback);

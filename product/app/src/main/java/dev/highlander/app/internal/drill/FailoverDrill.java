@@ -123,7 +123,7 @@ public final class FailoverDrill {
                 if (time.since(asked).compareTo(START_TIMEOUT) > 0) {
                     throw new IOException("the agent of " + holder + " has not begun the drill within "
                             + START_TIMEOUT.toSeconds()
-                            + " s; it may be of version 0.2.0, or no longer hold the lease");
+                            + " s; it may no longer hold the lease");
                 }
                 Thread.sleep(POLL);
             }

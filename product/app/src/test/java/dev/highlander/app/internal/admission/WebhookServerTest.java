@@ -40,7 +40,7 @@ class WebhookServerTest {
         Credential own = authority.server(List.of("127.0.0.1"));
         try (WebhookServer server = WebhookServer.startPerCaller(new InetSocketAddress(LOOPBACK, 0),
                 new OwnKey(own.key(), List.of(own.certificate())), false,
-                (_, caller, _) -> caller.getBytes(UTF_8));
+                (_, caller) -> caller.getBytes(UTF_8));
                 Socket oldest = announce(tls, server, 8 << 20);
                 Socket _ = announce(tls, server, 8 << 20);
                 Socket _ = announce(tls, server, 8 << 20);

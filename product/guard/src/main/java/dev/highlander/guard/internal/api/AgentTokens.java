@@ -83,7 +83,7 @@ public final class AgentTokens {
             throw noToken(asPod);
         }
         Response response = request(current(api), true, api);
-        // Manifests of version 0.2.0 do not grant the right.
+        // A controller that may not grant the right leaves the agent with its Secret's token.
         if (response.status() != 403) {
             String _ = response.succeeded();
         }

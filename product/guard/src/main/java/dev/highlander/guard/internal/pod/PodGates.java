@@ -146,7 +146,6 @@ public final class PodGates implements Gate {
         for (ContainerGate gate : gates) {
             read(gate);
         }
-        adoptGateOfEarlierVersion();
         advance();
         // First, so that a restarted agent knows every gate that may run.
         save();
@@ -236,17 +235,6 @@ public final class PodGates implements Gate {
             claim.admitted.remove(gate.container.directory());
             replacedMain = gate.container.role() == Role.MAIN ? Optional.of(last) : replacedMain;
         }
-    }
-
-    /** An agent of version 0.3.0 saved no claim, and used the gate's id for it. Its container may have restarted with a newer image. */
-    private void adoptGateOfEarlierVersion() {
-        main.report().filter(status -> claim.id.isEmpty() && status.epoch() > 0).ifPresent(status -> {
-            claim.begin(status.id());
-            claim.advanceTo(Phase.HOLDING);
-            claim.epoch = status.epoch();
-            admit(main);
-            endReported = false;
-        });
     }
 
     private void advance() {

@@ -130,12 +130,8 @@ public final class BlockedRollout {
         return new Finding(Result.UNBLOCKED, blockers);
     }
 
-    /**
-     * A template of version 0.2.0 has an agent but no label. Labelled pods exclude its pods as they do unguarded ones, and a controller keeps unguarded
-     * pods waiting for them.
-     */
     private boolean blocks(FlatTemplate set) {
-        return hasGuardedPods(set) != isGuarded() || (!isGuarded() && !template().hasAgent() && set.hasAgent());
+        return hasGuardedPods(set) != isGuarded();
     }
 
     private FlatTemplate template() {

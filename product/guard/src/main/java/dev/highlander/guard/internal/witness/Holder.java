@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * <li>Rule 1: each write lists the witnesses, and makes the Lease last for the outage tolerance if there are any.
  * <li>Rule 2: if a majority of them vouches for the last version known to be written, the lease lasts from before they were asked, but not beyond the tolerance.
  * <li>Rule 7: until a changed list is known to be written, a majority of the old list and one of the new are needed. If either list is empty, none can help.
- * <li>Rule 10: while all who offer themselves know heartbeats, it asks the witnesses first, and lets the others hear that too.
+ * <li>Rule 10: it asks the witnesses first, and lets the others hear that too.
  * <li>Rule 11: it announces a release that it cannot write.
  * </ul>
  */
@@ -68,12 +68,11 @@ public final class Holder {
             List<List<Witness>> lists) {
         static Optional<State> parse(String text) {
             String[] lines = text.split("\n", -1);
-            // The sixth line has witnesses that are all needed, as version 0.3.0 wrote them.
+            // The sixth line is empty.
             return lines.length >= 6
                     ? Optional.of(new State(lines[0], lines[1], Long.parseLong(lines[2]), Long.parseLong(lines[3]),
                             Long.parseLong(lines[4]),
-                            Stream.concat(Witness.parse(lines[5]).stream().map(List::of),
-                                    Stream.of(lines).skip(6).map(Witness::parse)).toList()))
+                            Stream.of(lines).skip(6).map(Witness::parse).toList()))
                     : Optional.empty();
         }
 
@@ -136,13 +135,12 @@ public final class Holder {
                 .with(Field.RELEASE_HASHES, listed.isEmpty() ? "" : own.hashes(settings.work()));
     }
 
-    /** Empty if every renewal is to be written. A leader of version 0.3.0 would call a holder silent that writes rarely. */
+    /** Empty if every renewal is to be written. */
     private Optional<Duration> writeInterval(WitnessedLease lease, List<Witness> listed) {
         Duration interval = Collections
                 .min(List.of(LeaseRecord.LONGEST_WRITE_INTERVAL, settings.tolerance().dividedBy(4)));
         return Optional.of(interval)
                 .filter(_ -> !listed.isEmpty() && lease.record().get(Field.SWITCHOVER).isEmpty()
-                        && Witness.union(listed, lease.offers()).stream().allMatch(Witness::knowsHeartbeats)
                         && interval.plus(settings.lease()).compareTo(usable(settings.tolerance())) <= 0);
     }
 
@@ -156,8 +154,7 @@ public final class Holder {
         Optional<State> before = of(claim);
         if (before.isPresent()) {
             WitnessedLease lease = new WitnessedLease(written);
-            listeners = Witness.union(lease.witnesses(), lease.offersOfOthers()).stream()
-                    .filter(Witness::knowsHeartbeats).toList();
+            listeners = Witness.union(lease.witnesses(), lease.offersOfOthers());
             // A holder that is asked to hand over does so even if the API server goes away.
             save(Optional.of(new State(claim, before.get().key, epoch, lease.version(), sentAt,
                     written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty()

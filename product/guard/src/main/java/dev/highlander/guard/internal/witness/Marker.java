@@ -1,6 +1,5 @@
 package dev.highlander.guard.internal.witness;
 
-import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import java.io.IOException;
@@ -13,20 +12,9 @@ import java.util.Optional;
  * deleted, whose holder may live on, from one that has not been created yet.
  */
 public record Marker(LeaseObject object) {
-    private static final int FORBIDDEN = 403;
-
     /** Zero if the Lease has never had witnesses, or if the marker was itself restored, as in a new namespace or cluster. */
     Duration tolerance() throws IOException {
-        try {
-            return object.read().filter(marker -> !marker.isRestored()).map(LeaseRecord::duration)
-                    .orElse(Duration.ZERO);
-        } catch (KubernetesApi.RejectedException e) {
-            // The Role of version 0.2.0. An agent that has it cannot write the marker either, and so lists no witness.
-            if (e.status() == FORBIDDEN) {
-                return Duration.ZERO;
-            }
-            throw e;
-        }
+        return object.read().filter(marker -> !marker.isRestored()).map(LeaseRecord::duration).orElse(Duration.ZERO);
     }
 
     /** Returns when the marker has at least this tolerance. */

@@ -73,7 +73,7 @@ final class Selection {
                 .filter(witness -> !usable.isEmpty() && missedRounds.getOrDefault(witness, 0) >= ROUNDS_TO_FORGET)
                 .toList();
         gone.forEach(missedRounds::remove);
-        choice = new Choice(terms.claim(), choose(usable, local, held.offers()), gone);
+        choice = new Choice(terms.claim(), choose(usable, local), gone);
         return choice.witnesses;
     }
 
@@ -92,20 +92,17 @@ final class Selection {
     }
 
     /**
-     * Three if possible, so that the holder can lose any one of them together with the API server. A taker of version 0.3.0 cannot read a list of three.
+     * Three if possible, so that the holder can lose any one of them together with the API server.
      *
      * @param remote the usable witnesses on other nodes
      * @param local the usable controllers on the holder's node. One is listed only as the third: alone, it would keep a holder running that is cut off
      */
-    static List<Witness> choose(List<Witness> remote, List<Witness> local, List<Witness> offers) {
-        if (offers.stream().allMatch(Witness::knowsHeartbeats)) {
-            List<Witness> eligible = remote.stream().filter(witness -> !witness.isOldAgent()).toList();
-            List<Witness> all = Witness.union(eligible, local);
-            for (List<Witness> pool : List.of(located(eligible), eligible, located(all), all)) {
-                List<Witness> three = spread(pool);
-                if (three.size() == Quorum.MAJORITY_OF && suitsZones(three)) {
-                    return three;
-                }
+    static List<Witness> choose(List<Witness> remote, List<Witness> local) {
+        List<Witness> all = Witness.union(remote, local);
+        for (List<Witness> pool : List.of(located(remote), remote, located(all), all)) {
+            List<Witness> three = spread(pool);
+            if (three.size() == Quorum.MAJORITY_OF && suitsZones(three)) {
+                return three;
             }
         }
         List<Witness> located = spread(located(remote));

@@ -19,9 +19,7 @@ import java.util.stream.Stream;
 public record Witness(String name, String place, String id, String host, int port, String node, String zone) {
     private static final int PARTS = 7;
     private static final String AGENT = "pod-";
-    /** What the ids of agents began with until version 0.4.0. */
-    private static final String OLD_AGENT = "agent-";
-    /** In the id, because earlier versions drop further parts of an offer when they add their own. */
+    /** A holder of 0.10.0 sends no heartbeats and lists at most two witnesses unless all ids end with it. Later ones do not read it. */
     private static final String KNOWS_HEARTBEATS = "-m";
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
@@ -42,19 +40,9 @@ public record Witness(String name, String place, String id, String host, int por
         return random + KNOWS_HEARTBEATS;
     }
 
-    /** Whether its process is newer than version 0.3.0: it can read a list of three, and takes a Lease that is rarely written for normal. */
-    boolean knowsHeartbeats() {
-        return id.endsWith(KNOWS_HEARTBEATS);
-    }
-
     /** Whether it is known to be a pod in the Lease's namespace. */
     public boolean isAgent() {
-        return id.startsWith(AGENT) || isOldAgent();
-    }
-
-    /** A standby of version 0.4.0 takes the removal of such a witness's pod as proof that the holder has stopped, even if two others still vouch. */
-    boolean isOldAgent() {
-        return id.startsWith(OLD_AGENT);
+        return id.startsWith(AGENT);
     }
 
     /** Reads what {@link #format} wrote, without entries that are malformed. */

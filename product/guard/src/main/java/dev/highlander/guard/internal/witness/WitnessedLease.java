@@ -55,7 +55,7 @@ public record WitnessedLease(LeaseRecord record) {
         return new Network.Question(Request.Kind.PING, qualifiedName, terms().orElseThrow().key(), 0, 0);
     }
 
-    /** The clearances that a taker needs. A holder needs all witnesses of a plain list, which in version 0.3.0 can have three. */
+    /** The clearances that a taker needs. A holder needs all witnesses of a plain list. */
     Quorum toClear() {
         if (!wantsWitnesses()) {
             return new Quorum(List.of(), 1);
@@ -79,7 +79,7 @@ public record WitnessedLease(LeaseRecord record) {
     /** The offers that a holder must keep track of: all but its own agent's, from when that was a standby. */
     List<Witness> offersOfOthers() {
         return offers().stream()
-                .filter(offer -> !(offer.place().equals(record.get(Field.POD_UID)) && offer.knowsHeartbeats()))
+                .filter(offer -> !offer.place().equals(record.get(Field.POD_UID)))
                 .toList();
     }
 

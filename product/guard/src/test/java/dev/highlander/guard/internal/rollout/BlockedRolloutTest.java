@@ -34,15 +34,6 @@ class BlockedRolloutTest {
     }
 
     @Test
-    void aPodOfVersion020BlocksARollbackButNoUpdate() throws IOException {
-        String unlabelled = "'template': {'spec': {'initContainers': [{'name': 'own'}, {'name': 'highlander-guard'}]}}";
-        String guarded = set("guarded", "web", unlabelled, 1, 1);
-        assertThat(unblock(unlabelled, guarded, set("next", "web", unlabelled, 1, 1))).isEqualTo(Result.NOT_BLOCKED);
-        assertThat(unblock(PLAIN, guarded, OLD)).isEqualTo(Result.UNBLOCKED);
-        assertThat(patches).singleElement().asString().contains("/replicasets/guarded/scale");
-    }
-
-    @Test
     void theOldPodStaysUntilAGuardedOneExists() throws IOException {
         assertThat(unblock(GUARDED, OLD)).isEqualTo(Result.WAITING);
         assertThat(unblock(GUARDED, OLD, set("rejected", "web", GUARDED, 1, 0))).isEqualTo(Result.WAITING);

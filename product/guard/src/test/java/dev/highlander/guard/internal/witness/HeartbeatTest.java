@@ -2,7 +2,6 @@ package dev.highlander.guard.internal.witness;
 
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.CURRENT;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.NO_WITNESSES;
-import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.WITHOUT_MAJORITIES;
 import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,23 +57,6 @@ class HeartbeatTest {
         holder.asked.clear();
         world.pass(LEASE);
         assertThat(holder.asked).containsExactly(Request.Kind.VOUCH);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyRenewalIsWrittenWhileAWitnessOfAnEarlierVersionOffersItself(boolean onTheHoldersNode) {
-        SimulatedPod holder = world.pod(CURRENT);
-        world.controller(true);
-        SimulatedPod earlier = onTheHoldersNode
-                ? world.podBeside(holder, WITHOUT_MAJORITIES)
-                : world.pod(WITHOUT_MAJORITIES);
-        world.pass(LEASE);
-        assertThat(world.record().writeInterval()).isZero();
-        assertThat(writes(holder, LEASE)).hasSizeBetween(5, 6);
-
-        earlier.frozen = true;
-        world.pass(LEASE.multipliedBy(11));
-        assertThat(writes(holder, INTERVAL)).hasSizeLessThanOrEqualTo(1);
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.highlander.guard.internal.witness;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.CURRENT;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.NO_WITNESSES;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.RELEASED;
-import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.WITHOUT_MAJORITIES;
 import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -161,15 +160,6 @@ class OutageTest {
     }
 
     @Test
-    void aHolderListsTwoWhileATakerOfAnEarlierVersionIsThereSoThatItNeedNotWait() {
-        threeControllers().getFirst().frozen = true;
-        world.controller(false);
-        world.pod(WITHOUT_MAJORITIES);
-        assertThat(Witness.parse(world.record().get(Field.WITNESSES))).hasSize(2);
-        assertThat(failoverAfter(() -> world.isolate(holder))).isLessThan(LEASE.multipliedBy(11).dividedBy(10));
-    }
-
-    @Test
     void aDamagedListOfThreeIsWaitedOut() {
         threeControllers();
         world.pod(NO_WITNESSES);
@@ -259,7 +249,7 @@ class OutageTest {
     }
 
     @Test
-    void anAgentOfTheLastReleaseWaitsForTheTolerance() {
+    void aTakerThatKnowsNoWitnessesWaitsForTheTolerance() {
         world.controller(false);
         world.pod(RELEASED);
         assertThat(failoverAfter(() -> world.isolate(holder))).isGreaterThan(TOLERANCE.minus(LEASE));

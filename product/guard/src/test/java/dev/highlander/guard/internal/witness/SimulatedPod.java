@@ -70,9 +70,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         CURRENT,
         /** With an outage tolerance of zero. */
         NO_WITNESSES,
-        /** Version 0.3.0 as a taker and a witness: it does not know lists of three. */
-        WITHOUT_MAJORITIES,
-        /** Version 0.2.0, which neither reads nor changes the annotations that it does not know. */
+        /** A taker that knows no witnesses, and neither reads nor changes their annotations. */
         RELEASED
     }
 
@@ -131,7 +129,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     String newId() {
-        return kind == Kind.WITHOUT_MAJORITIES ? "agent-" + world.unique() : Witness.agentId(world.unique());
+        return Witness.agentId(world.unique());
     }
 
     @Override
@@ -165,7 +163,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     boolean isWitness() {
-        return kind == Kind.CURRENT || kind == Kind.WITHOUT_MAJORITIES;
+        return kind == Kind.CURRENT;
     }
 
     @Override
@@ -315,12 +313,6 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     }
 
     private LeaseRecord understood(LeaseRecord stored) {
-        if (kind == Kind.WITHOUT_MAJORITIES) {
-            return (world.mistake == Mistake.EARLIER_TAKER_READS_THE_LIST_OF_THREE
-                    ? stored.with(Field.WITNESSES, Witness.format(new WitnessedLease(stored).witnesses()))
-                    : stored).with(Field.WITNESS_QUORUM, "").with(Field.WRITE_INTERVAL, "")
-                    .with(Field.RELEASE_HASHES, "");
-        }
         if (kind == Kind.NO_WITNESSES && world.mistake == Mistake.NO_WAIT_AFTER_A_WRITE) {
             return stored.with(Field.WITNESS_TERMS,
                     stored.get(Field.WITNESS_TERMS).replace("," + LEASE.toMillis() + ",", ",1,"));
@@ -344,7 +336,6 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         }
         Set<Field> unknown = switch (kind) {
             case RELEASED -> NEW_FIELDS;
-            case WITHOUT_MAJORITIES -> Set.of(Field.WITNESS_QUORUM, Field.WRITE_INTERVAL, Field.RELEASE_HASHES);
             case CURRENT, NO_WITNESSES -> Set.of();
         };
         for (Field field : unknown) {

@@ -91,23 +91,19 @@ class ThreeMachinesTest {
         assertThat(world.stops).isEmpty();
     }
 
-    /** Each witness is a name, with its zone after a slash. The names of standbys begin with s, and with o for those of version 0.4.0. */
+    /** Each witness is a name, with its zone after a slash. The names of standbys begin with s. */
     @ParameterizedTest
     @CsvSource({"a b, l, a b l", "a/1 b/2, l/3, a b l", "a/1 b/1, l/1, a b l", "a/1 b/2, l/1, a b", "a, l, a",
-        "s a/1 b/1, l/1, a b l", "s a b, l, s a b", "o a b, l, a b l", "o a, l, o a"})
-    void aListOfThreeLiesInOneZoneOrThreeAndHasNoOldStandby(String remote, String own, String expected) {
-        assertThat(Selection.choose(witnesses(remote), witnesses(own), witnesses(remote))).extracting(Witness::name)
+        "s a/1 b/1, l/1, a b l", "s a b, l, s a b"})
+    void aListOfThreeLiesInOneZoneOrThree(String remote, String own, String expected) {
+        assertThat(Selection.choose(witnesses(remote), witnesses(own))).extracting(Witness::name)
                 .containsExactly(expected.split(" ", -1));
     }
 
     private static List<Witness> witnesses(String list) {
         return Stream.of(list.split(" ", -1)).map(entry -> {
             String name = entry.substring(0, 1);
-            String id = switch (name) {
-                case "s" -> Witness.agentId(name);
-                case "o" -> "agent-1-m";
-                default -> Witness.controllerId(name);
-            };
+            String id = name.equals("s") ? Witness.agentId(name) : Witness.controllerId(name);
             return new Witness(name, name, id, "", 1, /* node= */ name, entry.substring(1));
         }).toList();
     }

@@ -3,7 +3,6 @@ package dev.highlander.guard.internal.witness;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.CURRENT;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.NO_WITNESSES;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.RELEASED;
-import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.WITHOUT_MAJORITIES;
 import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +23,7 @@ class WitnessSafetyTest {
     private static final long SEEDS = Long.getLong("highlander.seeds", 10);
     private static final Duration A_WHILE = LEASE.multipliedBy(2);
 
-    /** An agent of 0.2.0 that has never seen a Lease cannot know that it had witnesses, so with one, none is deleted. */
+    /** A taker that knows no witnesses cannot tell that a deleted Lease had some, so with one, none is deleted. */
     @ParameterizedTest
     @EnumSource
     void underRandomFaultsProgramsNeverOverlapAndOneRunsInTheEnd(SimulatedPod.Kind third) {
@@ -62,12 +61,10 @@ class WitnessSafetyTest {
             case NONE, ONE_WITNESS_IS_ENOUGH, NO_LIMIT, OLD_AGENTS_SEE_ONE_LEASE -> world.isolate(holder, witness);
             case ONE_CLEARANCE_OF_THREE, CLEARANCES_OF_TWO_VERSIONS_ADD_UP, OLD_QUORUM_IS_DROPPED,
                     MAJORITY_OF_BOTH_LISTS_TOGETHER,
-                    EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE ->
+                    LIST_OF_THREE_LASTS_ONE_LEASE ->
                 provokeMajority(mistake, world, holder, taker,
                         List.of(witness, world.controller(false), world.controller(false)));
             case NO_WAIT_AFTER_A_WRITE -> {
-                // With a witness of version 0.3.0, every renewal is a write.
-                world.pod(WITHOUT_MAJORITIES);
                 world.passUntilWritten();
                 world.isolate(holder);
             }
@@ -217,10 +214,10 @@ class WitnessSafetyTest {
                         .map(Witness::name)
                         .toList().equals(List.of(first.name, fourth.name, fifth.name));
             }
-            case EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE -> {
+            case LIST_OF_THREE_LASTS_ONE_LEASE -> {
                 holder.noApi = true;
                 holder.unreachable.add(third);
-                world.pod(WITHOUT_MAJORITIES);
+                world.pod(RELEASED);
             }
             default -> world.isolate(holder, first, second);
         }

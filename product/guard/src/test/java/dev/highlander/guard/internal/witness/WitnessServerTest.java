@@ -195,7 +195,7 @@ class WitnessServerTest {
             String name = Integer.toString(offers.size());
             offers.add(new Witness(name, name, Witness.controllerId(name), "", 1, name, zone.replace("-", "")));
         }
-        assertThat(Selection.choose(offers, List.of(), offers)).extracting(Witness::name)
+        assertThat(Selection.choose(offers, List.of())).extracting(Witness::name)
                 .containsExactly(expected.split(" ", -1));
     }
 

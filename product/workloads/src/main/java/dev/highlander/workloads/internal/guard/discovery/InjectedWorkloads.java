@@ -13,7 +13,6 @@ import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.cache.PodDeletions;
 import dev.highlander.workloads.internal.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.internal.pipeline.desired.Overrides;
-import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -37,8 +36,6 @@ import java.util.stream.Stream;
  */
 public final class InjectedWorkloads implements AutoCloseable {
     private static final String BY_KEY = "workload";
-    /** An object that has changed its tenant may still have the former's barrier. */
-    private static final int MAX_FOREIGN_BARRIERS = 200;
 
     private final KubernetesClient client;
     private final WorkloadSettings settings;
@@ -50,7 +47,6 @@ public final class InjectedWorkloads implements AutoCloseable {
     private final Informers informers;
     private final Map<WorkloadKey, WorkloadStatus> statuses = new ConcurrentHashMap<>();
     private final Informer<Pod> pods;
-    private final Informer<Deployment> barriers;
     private final List<Informer<? extends HasMetadata>> objects;
     /** The informers deliver events while the constructor still starts them. */
     private volatile boolean started;
@@ -72,16 +68,12 @@ public final class InjectedWorkloads implements AutoCloseable {
         pods.feed(List::of, deletions::observe);
         this.objects = List.of(watchLabelled(Deployment.class), watchLabelled(StatefulSet.class),
                 watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
-        this.barriers = informers.watch(client, Deployment.class).withLabel(InjectedMarks.BARRIER)
-                .limit(barrier -> !isOurs(barrier), MAX_FOREIGN_BARRIERS)
-                .index(BY_KEY, barrier -> ownerOf(barrier).map(WorkloadKey::toString).stream().toList())
-                .feedAll(this::keysOf, this::changed).start();
         this.started = true;
     }
 
     /** Every injected workload. Where a declared one has the same key, that one counts. */
     public Stream<WorkloadKey> keys() {
-        return Stream.concat(objects.stream(), Stream.of(pods, barriers)).flatMap(informer -> informer.list().stream())
+        return Stream.concat(objects.stream(), Stream.of(pods)).flatMap(informer -> informer.list().stream())
                 .flatMap(object -> keysOf(object).stream()).distinct();
     }
 
@@ -120,10 +112,6 @@ public final class InjectedWorkloads implements AutoCloseable {
 
     public boolean isOurs(HasMetadata object) {
         return settings.serves(object);
-    }
-
-    public boolean hasBarrier(WorkloadKey key) {
-        return !barriers.byIndex(BY_KEY, key.toString()).isEmpty();
     }
 
     public boolean synced() {
@@ -194,19 +182,12 @@ public final class InjectedWorkloads implements AutoCloseable {
             return List.of();
         }
         return InjectedWorkload.keyOf(object).or(() -> switch (object) {
-            case Deployment _ -> ownerOf(object).or(
-                    () -> Optional
-                            .of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName())));
+            case Deployment _ ->
+                Optional.of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName()));
             case StatefulSet _ ->
                 Optional.of(new WorkloadKey(WorkloadKind.PERSISTENT, namespace, object.getMetadata().getName()));
             default -> Optional.empty();
         }).stream().toList();
-    }
-
-    /** The workload of a barrier. */
-    private static Optional<WorkloadKey> ownerOf(HasMetadata helper) {
-        return InjectedWorkload.keyOf(helper.getMetadata().getNamespace(),
-                new MarkedObject(helper).annotation(InjectedMarks.LEASE));
     }
 
     private static String lease(WorkloadKey key) {

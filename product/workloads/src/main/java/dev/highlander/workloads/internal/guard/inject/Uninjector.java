@@ -54,7 +54,7 @@ public final class Uninjector {
             warnings.accept(object + ": replicas is now 1 instead of " + object.replicas()
                     + ", because every unguarded pod runs the program");
         }
-        // Written out, because an agent of version 0.3.0 may have scaled the live object up.
+        // Written out, because the live object may have been scaled up.
         object.mapping("/spec").put("replicas", Math.min(1, object.replicas()));
         // A pod that is created earlier waits for the scheduler's next retry, which can take five minutes.
         if (object.is(ManifestObject.DEPLOYMENT) && !object.text("/spec/strategy/type").equals("Recreate")) {

@@ -30,8 +30,6 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
 import dev.highlander.workloads.internal.pipeline.snapshot.UnchangedTimer;
-import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -43,7 +41,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +68,6 @@ public final class LabelReconciler implements AutoCloseable {
     private final GuardCache guards;
     private final Resolver resolver;
     private final KubernetesApi api;
-    private final Supplier<List<Pod>> controllers;
     private final TimeSource time;
     private final Informers informers = new Informers();
     private final Controller<WorkloadKey> queue;
@@ -129,9 +125,8 @@ public final class LabelReconciler implements AutoCloseable {
     }
 
     public LabelReconciler(LeaderApi leader, Authority authority, InjectedWorkloads workloads, GuardCache guards,
-            WorkloadSettings settings, ImageConfig.Source registries, Supplier<List<Pod>> controllers,
+            WorkloadSettings settings, ImageConfig.Source registries,
             TimeSource time) {
-        this.controllers = controllers;
         this.leader = leader;
         this.workloads = workloads;
         this.guards = guards;
@@ -208,12 +203,11 @@ public final class LabelReconciler implements AutoCloseable {
                 known.withHints(List.of()));
         GuardReport guard = guards.of(workload.key());
         boolean cutOff = guard.vacant() || guard.status().protection().equals(Protection.State.OnWitnesses.name());
-        boolean upgraded = controllersAreAlike();
         LabelImages images = new LabelImages(leader, resolver, new LabelRecords(api, owner), owner, subject);
 
-        Duration next = state.rights.run(List.of(inputs, upgraded), cutOff ? REPAIR : RESYNC, subject,
+        Duration next = state.rights.run(inputs, cutOff ? REPAIR : RESYNC, subject,
                 "its agent's rights cannot be provided",
-                () -> provideRights(owner, workload.pods(), record, upgraded));
+                () -> provideRights(owner, workload.pods(), record));
         next = shorter(next, state.images.run(inputs, RESYNC, subject, "its entry points cannot be stored",
                 () -> images.store(workload.pods())));
         GuardTarget target = workloads.target(workload.key());
@@ -245,28 +239,20 @@ public final class LabelReconciler implements AutoCloseable {
         }
     }
 
-    /** A leader of 0.5.0 would give the record new rights to own, so they are freed only when all controllers are {@code upgraded}. */
-    private boolean provideRights(ManifestObject owner, List<Pod> pods, @Nullable WorkloadRecord record,
-            boolean upgraded) {
+    private boolean provideRights(ManifestObject owner, List<Pod> pods, @Nullable WorkloadRecord record) {
         OwnerRules.checkLabel(owner);
         LabelRights rights = LabelRights.of(owner, pods, resolver.settings().guardImage());
         RightsOwner lease = new RightsOwner(leader, owner.namespace(), owner.guardName());
         Optional<String> rejection = rights.write(leader.api(),
                 Stream.concat(Stream.of(lease.getOrCreate()), Stream.ofNullable(record)).map(ObjectName::referenceTo)
                         .toList());
-        if (record != null && upgraded) {
+        if (record != null) {
             lease.takeOverFrom(record);
         }
         if (rejection.isPresent()) {
             throw owner.error("if its agent's rights are missing, they cannot be created: " + rejection.get());
         }
         return true;
-    }
-
-    private boolean controllersAreAlike() {
-        return controllers.get().stream().filter(pod -> !new PodFacts(pod).ended())
-                .map(pod -> pod.getSpec().getContainers().stream().map(Container::getImage).toList()).distinct()
-                .count() <= 1;
     }
 
     /** A change that is lost to another writer is made again after that writer's event. */

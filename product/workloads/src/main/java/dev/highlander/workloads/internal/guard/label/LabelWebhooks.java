@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
  * not authenticated, so all that they can cause has a limit. Thread-safe.
  */
 public class LabelWebhooks {
-    /** The path of 0.6.0's webhook for images, which may still be registered during an upgrade. It allows everything but an invalid workload. */
-    public static final String IMAGES_PATH = "/images";
-
     private static final Logger log = LoggerFactory.getLogger(LabelWebhooks.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final String SAMPLE = """
@@ -71,17 +68,16 @@ public class LabelWebhooks {
 
     /** The response to a review whose caller is not known. */
     public byte[] respond(byte[] body) throws IOException {
-        return respond(body, "", "/");
+        return respond(body, "");
     }
 
     /**
      * The response to a review.
      *
      * @param caller its network address
-     * @param path the path of the HTTP request
      * @throws IOException if the body is none
      */
-    public byte[] respond(byte[] body, String caller, String path) throws IOException {
+    public byte[] respond(byte[] body, String caller) throws IOException {
         Review review = Review.scan(body);
         Optional<WorkloadKind> kind = WorkloadKind.ofResourceKind(review.current().kind());
         ObjectNode response;
@@ -89,7 +85,7 @@ public class LabelWebhooks {
             response = workloadQueue.run(caller, review.namespace(), () -> reviewWorkload(review, kind.get()))
                     .orElseGet(() -> unchecked("too many workloads are being reviewed"));
         } else {
-            response = path.equals(IMAGES_PATH) ? allowed() : reviewLabel(review, caller);
+            response = reviewLabel(review, caller);
         }
         return ManifestObject.JSON
                 .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")

@@ -16,9 +16,7 @@ public final class InjectedMarks {
     public static final String GUARD = BlockedRollout.GUARD;
     /** With the value {@code true} on a pod that marks a lost node. Injected pods prefer nodes without one. */
     public static final String LOST_NODE = "highlander.plexobject.io/lost-node";
-    /** The label of a rollback's barrier and its pods, with the barrier's name. */
-    public static final String BARRIER = "highlander.plexobject.io/barrier";
-    /** The annotation of a marker or a barrier that names its workload's Lease. */
+    /** The annotation of a marker that names its workload's Lease. */
     public static final String LEASE = "highlander.plexobject.io/lease";
 
     private InjectedMarks() {}

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** The rights of agents beside those to their Leases: to label their workload's pods, and to request tokens. One for each term. */
 final class AgentGrants {
     private static final Logger log = LoggerFactory.getLogger(AgentGrants.class);
-    /** Pods that are gone stay listed for a while: an agent of version 0.2.0 expects 404, not 403, when it unlabels the previous holder. */
+    /** Pods that are gone stay listed for a while, so that an agent is not denied when it unlabels the previous holder. */
     private static final int RECENT_PODS = Guard.MOST_STANDBYS + 1;
     private static final String TOKEN_POLICY = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/"
             + "token.guard.highlander.plexobject.io";

@@ -3,7 +3,6 @@ package dev.highlander.workloads.internal.guard.rollout;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
@@ -16,7 +15,6 @@ import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
 import dev.highlander.workloads.internal.pipeline.cache.PagedList;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
 import dev.highlander.workloads.internal.pipeline.snapshot.EventSubject;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -31,25 +29,28 @@ import org.slf4j.LoggerFactory;
  * Moves on a rollout in which an object gains or loses its guard. The scheduler keeps guarded and unguarded pods apart meanwhile.
  *
  * <ol>
- * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and replicas that an agent of version 0.3.0 has added, each of which
- * would run the program, are taken back. Its Services no longer select the holder.
+ * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and its Services no longer select the holder.
  * <li>The old pod of a {@link BlockedRollout} is stopped.
  * <li>When the guarded pods are gone, the unguarded one that they have kept from being scheduled is replaced. The scheduler would take up to five minutes
  * to try it again.
  * </ol>
  *
- * <p>A pause holds back whatever would stop a guarded pod, and so does a lost pod with an unfenced volume. The added replicas are taken back all the same.
+ * <p>A pause holds back whatever would stop a guarded pod, and so does a lost pod with an unfenced volume.
  */
 record GuardChange(LeaderApi leader) {
+    static final String FIELD_MANAGER = "highlander-guard";
     private static final Logger log = LoggerFactory.getLogger(GuardChange.class);
 
-    /** Takes the steps that are due. Returns false after an error, which must not keep the object's barrier from being reconciled. */
+    /** Takes the steps that are due. Returns false after an error, which must not hold up the object's other repairs. */
     boolean proceed(ObjectName name, GuardTarget target, GuardReport guard) {
         boolean mayStopPods = mayStopPods(target, guard);
         try {
             Subject subject = leader.reader().get(name).map(Subject::new).orElse(null);
-            if (subject != null && subject.template() == Subject.Template.UNGUARDED) {
-                removeStandbys(name, subject, mayStopPods);
+            if (subject != null && subject.isUnguarded()) {
+                // With several replicas, the user has asked for several unguarded pods.
+                if (mayStopPods && subject.replicas() <= 1) {
+                    removeStandbys(name, subject);
+                }
                 if (target.hasVanished()) {
                     leader.reader().client().pods().inNamespace(name.namespace()).withLabelSelector(subject.selector())
                             .list().getItems().stream().filter(pod -> NodeFit.isUnschedulable(pod) && subject.owns(pod))
@@ -76,18 +77,8 @@ record GuardChange(LeaderApi leader) {
                 || (guard.under(target.pause()).pause().isEmpty() && !guard.waitsForUnfencedVolume());
     }
 
-    private void removeStandbys(ObjectName name, Subject subject, boolean mayStopPods) {
-        if (subject.replicas() > 1) {
-            if (subject.object().getMetadata().getManagedFields().stream()
-                    .noneMatch(entry -> StandbyScaler.MANAGER.equals(entry.getManager()))) {
-                return; // The user has asked for several replicas.
-            }
-            scale(subject.object(), 1);
-        }
-        if (!mayStopPods) {
-            return;
-        }
-        subject.standbys(leader.reader()).ifPresent(standbys -> scale(standbys, 0));
+    private void removeStandbys(ObjectName name, Subject subject) {
+        subject.standbys(leader.reader()).ifPresent(this::scaleToZero);
         for (Service service : PagedList.filter(leader.reader().client().services().inNamespace(name.namespace()),
                 (Service each) -> selectsHolderOf(each, subject))) {
             ObjectNode patch = JsonNodeFactory.instance.objectNode();
@@ -108,10 +99,9 @@ record GuardChange(LeaderApi leader) {
         }
     }
 
-    private void scale(HasMetadata object, int replicas) {
-        leader.api().scale(object, replicas, StandbyScaler.MANAGER);
-        log.info("scaled down, because the injected guard was removed object=\"{}\" replicas={}", ObjectName.of(object),
-                replicas);
+    private void scaleToZero(Deployment standbys) {
+        leader.api().scale(standbys, 0, FIELD_MANAGER);
+        log.info("scaled to 0, because the injected guard was removed object=\"{}\"", ObjectName.of(standbys));
     }
 
     /** No unguarded pod gets the holder's label, and {@code kubectl rollout undo} restores no Service. */

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.guard.rollout;
 
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
 import dev.highlander.workloads.internal.guard.pod.ImagePins;
@@ -145,7 +144,7 @@ public record SupersededPods(LeaderApi leader) {
     }
 
     private void scaleDown(EventSubject events, Deployment standbys, String reason) {
-        leader.api().scale(standbys, 0, StandbyScaler.MANAGER);
+        leader.api().scale(standbys, 0, GuardChange.FIELD_MANAGER);
         leader.events().warning(events, Reason.StandbysStopped,
                 "Deployment " + standbys.getMetadata().getName() + " was scaled to 0, because " + reason);
     }

@@ -141,7 +141,7 @@ public final class ProcessStrategy implements KindStrategy {
         String completion = snapshot.history().completion().fingerprint();
         boolean completed = !completion.isEmpty();
         Rendering rendering = snapshot.rendering().orElseThrow();
-        int replicas = completed ? 1 : 1 + rendering.guarding().standbys(rendering.spec());
+        int replicas = completed ? 1 : 1 + rendering.guarding().shape().standbys();
         Optional<String> completedBy = snapshot.tracked().guard().completedBy(completion);
         Counters counters = new Counters(snapshot.previous().restarts(), snapshot.previous().failuresInRow());
         Snapshot.PodTimers initialTimers = new Snapshot.PodTimers(counters, Duration.ZERO, Duration.ZERO);

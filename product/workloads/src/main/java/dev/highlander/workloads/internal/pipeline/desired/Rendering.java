@@ -60,11 +60,6 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
         return with(guarding.with(entrypoints));
     }
 
-    /** The same for a workload that has these objects already, whose guard it may have to keep. */
-    public Rendering over(List<HasMetadata> present) {
-        return guard.isEmpty() ? this : with(guarding.over(present, safeguards.template(), fingerprint()));
-    }
-
     public WorkloadSpec spec() {
         return workload.spec().orElseThrow();
     }
@@ -87,9 +82,7 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
                 .flatMap(name -> image.map(config -> guarding.entrypoints().with(name, config)))
                 .orElse(guarding.entrypoints());
         List<Rendered> guarded = guarding.with(sidecars).applyTo(completed(objects), workload, guard.get());
-        if (guarding.kept().isEmpty() || main instanceof Pod) {
-            pins.unify();
-        }
+        pins.unify();
         return guarded;
     }
 
@@ -110,7 +103,7 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
                 Workload.of(workload.key(), workload.origin(), spec().with(spec().template().with(true, Map.of()))),
                 identity,
                 guard.map(GuardSettings::image).orElse(""), safeguards.modernCluster(), guarding.readsImages())
-                .with(guarding.entrypoints()).over(guarding.kept().stream().toList());
+                .with(guarding.entrypoints());
         return image.map(suspended::with).orElse(suspended);
     }
 

@@ -131,7 +131,7 @@ public record LogArchiveClient(KubernetesClient client, WorkloadKey key) {
             }
             try (InputStream status = response.body()) {
                 if (response.code() == HttpURLConnection.HTTP_NOT_FOUND) {
-                    return InputStream.nullInputStream(); // Kubernetes, or an up of 0.7.0
+                    return InputStream.nullInputStream(); // Kubernetes has no archive
                 }
                 throw new IOException(
                         new JsonMapper().readTree(status).path("message").asText("HTTP " + response.code()));

@@ -84,12 +84,11 @@ public final class SnapshotReader {
         Scope scope = scope(key, epoch);
         Optional<WorkloadResource> resource = desiredStates.resource(key);
         DesiredState desired = desiredStates.of(key);
-        Optional<Rendering> wanted = desired.valid().map(renderings::of)
+        Optional<Rendering> rendering = desired.valid().map(renderings::of)
                 .map(rendered -> ImageConfigs.complete(records, rendered));
         Instant now = clock.instant();
 
-        List<HasMetadata> objects = pending.overlay(key, HasMetadata.class, () -> objects(key, wanted));
-        Optional<Rendering> rendering = wanted.map(it -> it.over(objects.stream().filter(scope::owns).toList()));
+        List<HasMetadata> objects = pending.overlay(key, HasMetadata.class, () -> objects(key, rendering));
         List<Pod> pods = cache.podsOf(key);
         List<Job> jobs = cache.jobsOf(key);
         boolean exists = objects.stream()

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.pipeline.plan;
 
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.pipeline.desired.DesiredState;
 import dev.highlander.workloads.internal.pipeline.reason.Cause;
 import dev.highlander.workloads.internal.pipeline.reason.Reason;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * <ol>
  * <li>An object's name follows from its workload's, so the API server holds at most one.
  * <li>An object of another workload, tenant or program is never written, nor one with a newer epoch.
- * <li>The objects of an invalid workload keep running.
+ * <li>The objects of an invalid workload keep running, and so do those with an outdated guard.
  * <li>A workload is gone when its objects and their pods are.
  * <li>A pause holds back whatever would stop a pod that runs.
  * </ol>
@@ -38,10 +39,28 @@ public final class Planner {
     public static Plan plan(Snapshot snapshot, KindStrategy strategy) {
         List<HasMetadata> objects = snapshot.observed().objects();
         return switch (snapshot.desired()) {
-            case DesiredState.Present _ -> RefusedPlan.of(snapshot, PausedPlan.of(snapshot, strategy.plan(snapshot)));
+            case DesiredState.Present _ -> hasOutdatedGuard(snapshot)
+                    ? refuse(snapshot.scope(), objects, Reason.OutdatedGuard,
+                            "its guard is of version 0.2.0 or 0.3.0, and an update could run the program twice; "
+                                    + GateVersion.remedy(snapshot.key()))
+                    : RefusedPlan.of(snapshot, PausedPlan.of(snapshot, strategy.plan(snapshot)));
             case DesiredState.Invalid invalid -> refuse(snapshot.scope(), objects, invalid.reason(), invalid.message());
             case DesiredState.Absent(boolean evacuated) -> Removal.plan(snapshot, evacuated, strategy);
         };
+    }
+
+    /** A suspension is the safe way to replace such a guard, and a CronJob's template replaces no pod. */
+    private static boolean hasOutdatedGuard(Snapshot snapshot) {
+        if (snapshot.key().kind() == WorkloadKind.CRON_JOB
+                || snapshot.rendering().orElseThrow().spec().template().suspend()) {
+            return false;
+        }
+        for (Pod pod : snapshot.observed().pods()) {
+            if (GateVersion.guardsOnlyMain(pod.getSpec()) && snapshot.scope().owns(pod) && !new PodFacts(pod).ended()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Leaves the objects as they are, but for the epoch, which fences off the previous leader. */

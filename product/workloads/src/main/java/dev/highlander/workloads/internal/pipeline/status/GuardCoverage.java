@@ -7,10 +7,8 @@ import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
-import dev.highlander.workloads.internal.guard.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.guard.pod.AgentResources;
 import dev.highlander.workloads.internal.guard.pod.ForcedDeletion;
-import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import dev.highlander.workloads.internal.guard.pod.InitFailures;
 import dev.highlander.workloads.internal.guard.pod.PodContainers;
 import dev.highlander.workloads.internal.guard.pod.StandbyPlacement;
@@ -33,7 +31,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -53,9 +50,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         boolean replacesLostPod = rendering.isPresent() && rendering.get().spec() instanceof ProcessSpec process
                 && process.nodeLossPolicy() == NodeLossPolicy.REPLACE;
         List<String> specWarnings = rendering.isPresent() ? rendering.get().guardWarnings() : List.of();
-        Supplier<Optional<HasMetadata>> declared = () -> rendering.map(it -> it.plain().getFirst().object());
-        GuardCoverage coverage = of(pods, main, holder, specWarnings, declared,
-                "`highlander restart` replaces the pods with ones that have the current guard");
+        GuardCoverage coverage = of(pods, main, holder, specWarnings);
         return coverage.withStorageWarning(snapshot.tracked().guard(), replacesLostPod);
     }
 
@@ -64,7 +59,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         List<String> warnings = findGuardedTemplates(activeGuarded(pods), object).stream()
                 .flatMap(template -> AgentResources.sharedLimitWarning(template.getSpec()).stream()).distinct()
                 .toList();
-        return of(pods, object, holder, warnings, () -> object, GuardReports.INJECT_AGAIN);
+        return of(pods, object, holder, warnings);
     }
 
     public GuardCoverage withWarning(Optional<String> warning) {
@@ -115,17 +110,11 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         return Stream.concat(warnings.stream(), warning.stream()).toList();
     }
 
-    /** {@code declared} supplies the object as its author wrote it, without the containers of webhooks. */
     private static GuardCoverage of(List<Pod> all, Optional<HasMetadata> object, String holder,
-            List<String> specWarnings, Supplier<Optional<HasMetadata>> declared, String upgradeRemedy) {
+            List<String> specWarnings) {
         List<Pod> pods = activeGuarded(all);
         List<PodTemplateSpec> templates = findGuardedTemplates(pods, object);
         List<String> warnings = new ArrayList<>(specWarnings);
-        List<String> leftOut = findLeftOutByEarlierGuard(templates, declared);
-        if (!leftOut.isEmpty()) {
-            warnings.add("the guard of an earlier version covers only the main container, not "
-                    + String.join(", ", leftOut) + "; " + upgradeRemedy);
-        }
         List<String> writers = findUnguardedWriters(pods, templates);
         if (!writers.isEmpty()) {
             warnings.add(UnguardedWriters.warning(writers));
@@ -161,14 +150,6 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         return templates;
     }
 
-    private static List<String> findLeftOutByEarlierGuard(List<PodTemplateSpec> templates,
-            Supplier<Optional<HasMetadata>> declared) {
-        List<PodTemplateSpec> outdated = new ArrayList<>(templates);
-        outdated.removeIf(template -> !GateVersion.guardsOnlyMain(template.getSpec()));
-        List<String> unguarded = collectNames(outdated, PodContainers::unguarded);
-        return unguarded.stream().filter(name -> hasContainer(declared.get(), name)).toList();
-    }
-
     private static List<String> findUnguardedWriters(List<Pod> pods, List<PodTemplateSpec> templates) {
         if (pods.isEmpty()) {
             return collectNames(templates, PodContainers::unguardedWriters);
@@ -178,14 +159,6 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
             names.addAll(UnguardedWriters.of(pod));
         }
         return List.copyOf(names);
-    }
-
-    private static boolean hasContainer(Optional<HasMetadata> object, String name) {
-        Optional<PodTemplateSpec> template = object.flatMap(PodTemplates::of);
-        if (template.isEmpty()) {
-            return false;
-        }
-        return PodContainers.all(template.get().getSpec()).anyMatch(container -> name.equals(container.getName()));
     }
 
     /** Sorted, and without duplicates. */

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives what the Leases of a workload say. The leader, a standby and the CLI differ only in how they get their snapshot. Pure. */
 public final class GuardReports {
-    public static final String INJECT_AGAIN = "inject the original manifest again to get the current guard";
+    private static final String INJECT_AGAIN = "scale their Deployment or StatefulSet to 0, wait until the pods are gone"
+            + " and their grace period has passed, inject the original manifest again, apply it, and delete the"
+            + " Deployment highlander-barrier-NAME-… if there is one; a CronJob needs no scaling";
 
     private GuardReports() {}
 
@@ -167,7 +169,7 @@ public final class GuardReports {
         List<String> names = new ArrayList<>();
         for (ObservedLease lease : snapshot.leases()) {
             for (Pod pod : lease.pods()) {
-                if (GateVersion.isBash(pod)) {
+                if (GateVersion.guardsOnlyMain(pod.getSpec())) {
                     names.add(pod.getMetadata().getName());
                 }
             }

@@ -7,7 +7,6 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.guard.pod.GateVersion;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
 import java.util.List;
@@ -80,7 +79,7 @@ public record Protection(State state, String message, List<String> witnesses) {
                             + "; if this lasts, check that NetworkPolicies and the nodes' firewalls or security groups"
                             + " allow TCP or UDP port " + ports);
         }
-        return GuardedPod.outageTolerance(holder).isZero() && !GateVersion.isBash(holder)
+        return GuardedPod.outageTolerance(holder).isZero()
                 ? new Protection(State.Off, "", List.of())
                 : unprotected(
                         "the holder's agent is too old to use witnesses; it takes a new pod with a current guard image");
