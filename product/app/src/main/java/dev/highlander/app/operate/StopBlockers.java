@@ -56,7 +56,7 @@ record StopBlockers(ConsoleClient console) {
             return String.join("; ", blockers);
         } catch (ConsoleException e) {
             return e.code() == HttpURLConnection.HTTP_NOT_FOUND
-                    ? "only `highlander up` of version 0.9.0 or later can tell"
+                    ? "only `highlander up` can tell"
                     : String.valueOf(e.getMessage());
         } catch (UserError e) {
             return String.valueOf(e.getMessage());

@@ -1,6 +1,5 @@
 package dev.highlander.workloads.internal.guard.rollout;
 
-import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.workloads.internal.guard.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pipeline.apply.LeaderApi;
 import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
@@ -62,7 +61,7 @@ record SupersededStandbys(LeaderApi leader) {
     }
 
     private void scaleDown(EventSubject events, Deployment standbys, String reason) {
-        leader.api().scale(standbys, 0, StandbyScaler.MANAGER);
+        leader.api().scale(standbys, 0, GuardChange.FIELD_MANAGER);
         leader.events().warning(events, Reason.StandbysStopped,
                 "Deployment " + standbys.getMetadata().getName() + " was scaled to 0, because " + reason);
     }
