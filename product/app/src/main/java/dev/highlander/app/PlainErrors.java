@@ -3,7 +3,7 @@ package dev.highlander.app;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.document.NearestName;
-import dev.highlander.workloads.internal.guard.inject.ManifestException;
+import dev.highlander.workloads.injected.manifest.ManifestException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.highlander.app.up;
 
 import dev.highlander.console.model.EventView;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.pipeline.reason.DisplayNames;
-import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.base.objects.MarkedObject;
+import dev.highlander.workloads.base.runs.DisplayNames;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;

@@ -14,7 +14,7 @@ import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
-import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.URI;

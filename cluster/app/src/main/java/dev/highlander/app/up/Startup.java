@@ -32,7 +32,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
-import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import dev.highlander.workloads.report.notify.ServerProblem;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package dev.highlander.app.up;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -10,7 +10,7 @@ import dev.highlander.resources.custom.RunResult;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.server.PostgresServer;
-import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.cron.rules.Run;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;

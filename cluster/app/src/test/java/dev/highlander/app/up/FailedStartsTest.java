@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.server.PostgresServer;
-import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.cron.rules.Run;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -10,7 +10,7 @@ import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.testsupport.ChildProcesses;
-import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.base.api.ClientApi;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;

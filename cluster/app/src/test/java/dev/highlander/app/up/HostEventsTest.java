@@ -6,7 +6,7 @@ import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.internal.ArchivedLog;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.testkit.TestCluster;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -38,7 +38,7 @@ import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testsupport.server.PostgresServer;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

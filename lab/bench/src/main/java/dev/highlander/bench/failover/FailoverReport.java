@@ -3,7 +3,7 @@ package dev.highlander.bench.failover;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.workloads.internal.guard.pod.Durations;
+import dev.highlander.workloads.base.reasons.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

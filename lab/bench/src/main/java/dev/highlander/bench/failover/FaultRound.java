@@ -3,7 +3,7 @@ package dev.highlander.bench.failover;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.failover.GuardedWorkloads.Workload;
 import dev.highlander.bench.failover.Trial.Expected;
-import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.highlander.bench.failover;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.failover.History.Instance;
 import dev.highlander.bench.failover.Trial.Subject;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.failover.Switchover;
 import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,8 +1,8 @@
 package dev.highlander.bench.failover;
 
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashMap;

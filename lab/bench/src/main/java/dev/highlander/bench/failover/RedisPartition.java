@@ -2,7 +2,7 @@ package dev.highlander.bench.failover;
 
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.failover.Switchover;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.failover.CronChecker.Unreported;
 import dev.highlander.bench.failover.History.Instance;
 import dev.highlander.bench.failover.StatusReader.Reading;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.failover.Switchover;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.highlander.bench.workloads;
 
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.base.api.WorkloadListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

@@ -1,7 +1,7 @@
 package dev.highlander.release;
 
-import dev.highlander.workloads.internal.guard.storage.StorageDriver;
-import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
+import dev.highlander.workloads.guard.storage.StorageDriver;
+import dev.highlander.workloads.guard.storage.VolumeClassifier;
 import java.util.List;
 import java.util.Map;
 

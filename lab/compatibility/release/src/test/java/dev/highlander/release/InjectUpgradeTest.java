@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
-import dev.highlander.workloads.internal.guard.inject.Manifest;
-import dev.highlander.workloads.internal.guard.inject.Uninjector;
+import dev.highlander.workloads.injected.manifest.Manifest;
+import dev.highlander.workloads.injected.manifest.Uninjector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /** The page of phases, reasons and events. The product's enums and sources decide which there are, and a catalogue explains each. */
 final class StatusReference {
     private static final String CATALOGUE = "lab/compatibility/release/src/test/resources/statuses.yaml";
-    private static final String PROTECTION = "dev.highlander.workloads.internal.guard.failover.lease.Protection$State";
-    private static final String REASON = "dev.highlander.workloads.internal.pipeline.reason.Reason";
+    private static final String PROTECTION = "dev.highlander.workloads.guard.lease.Protection$State";
+    private static final String REASON = "dev.highlander.workloads.base.reasons.Reason";
 
     private StatusReference() {}
 

@@ -3,7 +3,7 @@ package dev.highlander.release;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
-import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.base.api.ClientApi;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.util.EnumMap;

@@ -22,7 +22,7 @@ import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.SystemTime;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;

@@ -21,7 +21,7 @@ import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.time.SystemTime;
-import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.base.api.ClientApi;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;

@@ -1,7 +1,7 @@
 package dev.highlander.app.connection;
 
 import dev.highlander.app.UserError;
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;

@@ -2,7 +2,7 @@ package dev.highlander.app.console;
 
 import dev.highlander.console.model.WorkloadDetail;
 import dev.highlander.resources.custom.Backlog;
-import dev.highlander.workloads.internal.backlog.Backlogs;
+import dev.highlander.workloads.base.runs.Backlogs;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Map;

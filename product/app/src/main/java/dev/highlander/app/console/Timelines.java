@@ -2,10 +2,10 @@ package dev.highlander.app.console;
 
 import dev.highlander.console.model.Timeline;
 import dev.highlander.console.model.Timeline.Entry;
-import dev.highlander.workloads.history.HolderHistory;
-import dev.highlander.workloads.history.Tenure;
-import dev.highlander.workloads.history.Tenure.Predecessor;
-import dev.highlander.workloads.history.Tenure.State;
+import dev.highlander.workloads.guard.holders.HolderHistory;
+import dev.highlander.workloads.guard.holders.Tenure;
+import dev.highlander.workloads.guard.holders.Tenure.Predecessor;
+import dev.highlander.workloads.guard.holders.Tenure.State;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,7 +12,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.LogFormat;
 import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.base.api.WorkloadListener;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.workloads.internal.guard.failover.ClusterReads;
-import dev.highlander.workloads.internal.guard.failover.placement.NodeFit;
-import dev.highlander.workloads.internal.guard.storage.PodStorage;
-import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
-import dev.highlander.workloads.internal.pipeline.cache.ObjectName;
-import dev.highlander.workloads.internal.pipeline.snapshot.UnchangedTimer;
-import dev.highlander.workloads.report.PodFacts;
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.api.ApiReader;
+import dev.highlander.workloads.base.api.UnchangedTimer;
+import dev.highlander.workloads.base.objects.ObjectName;
+import dev.highlander.workloads.base.objects.Timestamps;
+import dev.highlander.workloads.base.runs.PodFacts;
+import dev.highlander.workloads.guard.failover.ClusterReads;
+import dev.highlander.workloads.guard.placement.NodeFit;
+import dev.highlander.workloads.guard.storage.PodStorage;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -28,7 +28,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.workloads.WorkloadReport;
+import dev.highlander.workloads.base.reasons.WorkloadReport;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;

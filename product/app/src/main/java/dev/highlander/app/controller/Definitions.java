@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Aside;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.base.objects.MarkedObject;
 import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;

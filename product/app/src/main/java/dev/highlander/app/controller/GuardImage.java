@@ -7,7 +7,7 @@ import dev.highlander.app.internal.registry.RegistrySettings;
 import dev.highlander.resources.config.GuardConfig;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.RegistryConfig;
-import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.base.api.WorkloadSettings;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

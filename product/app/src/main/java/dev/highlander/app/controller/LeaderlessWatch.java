@@ -7,7 +7,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.MissingPermission;
-import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.controller.WorkloadController;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

@@ -20,7 +20,7 @@ import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.DatabaseUrl;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Files;

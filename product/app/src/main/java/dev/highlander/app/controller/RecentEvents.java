@@ -4,7 +4,7 @@ import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
-import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.controller.WorkloadController;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.client.KubernetesClient;

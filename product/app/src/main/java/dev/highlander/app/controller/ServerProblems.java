@@ -1,7 +1,7 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.console.model.ConfigurationView;
-import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import dev.highlander.workloads.report.notify.ServerProblem;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.highlander.app.controller;
 
 import dev.highlander.app.controller.LeadershipHistory.Predecessor;
 import dev.highlander.ownership.Epoch;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

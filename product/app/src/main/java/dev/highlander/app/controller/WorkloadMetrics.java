@@ -4,7 +4,7 @@ import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.base.api.WorkloadListener;
 import java.time.Duration;
 import java.util.OptionalLong;
 

@@ -1,8 +1,8 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
-import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.base.objects.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetSpec;

@@ -1,8 +1,8 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.reconcile.MissingPermission;
-import dev.highlander.workloads.KubernetesFence;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.api.KubernetesFence;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

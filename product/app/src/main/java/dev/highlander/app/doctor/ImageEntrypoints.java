@@ -2,8 +2,8 @@ package dev.highlander.app.doctor;
 
 import dev.highlander.app.internal.registry.Registries;
 import dev.highlander.app.internal.registry.UserRegistries;
-import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.internal.guard.pod.PodContainers;
+import dev.highlander.workloads.base.objects.PodContainers;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;

@@ -2,8 +2,8 @@ package dev.highlander.app.doctor;
 
 import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.app.internal.outage.InstalledControllers;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;

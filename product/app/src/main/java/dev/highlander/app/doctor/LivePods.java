@@ -1,6 +1,6 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.ListOptions;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

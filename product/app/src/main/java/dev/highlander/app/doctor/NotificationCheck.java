@@ -1,11 +1,11 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.resources.config.NotificationConfig.Receiver;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
-import dev.highlander.workloads.internal.pipeline.apply.ApiReader;
-import dev.highlander.workloads.internal.pipeline.notify.NotificationState;
-import dev.highlander.workloads.internal.pipeline.notify.Sender;
-import dev.highlander.workloads.internal.pipeline.notify.StateStore;
+import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.base.api.ApiReader;
+import dev.highlander.workloads.report.notify.NotificationState;
+import dev.highlander.workloads.report.notify.Sender;
+import dev.highlander.workloads.report.notify.StateStore;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.FirstConnection;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.base.api.ClientApi;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.util.Collection;

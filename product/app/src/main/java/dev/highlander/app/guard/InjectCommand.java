@@ -2,9 +2,9 @@ package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
 import dev.highlander.resources.Guard;
-import dev.highlander.workloads.internal.guard.inject.InjectOptions;
-import dev.highlander.workloads.internal.guard.inject.Injector;
-import dev.highlander.workloads.internal.guard.inject.Manifest;
+import dev.highlander.workloads.injected.manifest.InjectOptions;
+import dev.highlander.workloads.injected.manifest.Injector;
+import dev.highlander.workloads.injected.manifest.Manifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
 import dev.highlander.ownership.LeaseName;
-import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.guard.pod.GuardSettings;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.resources.document.YamlDocument;
-import dev.highlander.workloads.internal.guard.inject.Manifest;
+import dev.highlander.workloads.injected.manifest.Manifest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

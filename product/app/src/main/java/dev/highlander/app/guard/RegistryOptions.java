@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.internal.registry.Registries;
 import dev.highlander.app.internal.registry.RegistrySettings;
 import dev.highlander.app.internal.registry.UserRegistries;
-import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.workloads.internal.guard.inject.Manifest;
-import dev.highlander.workloads.internal.guard.inject.Uninjector;
+import dev.highlander.workloads.injected.manifest.Manifest;
+import dev.highlander.workloads.injected.manifest.Uninjector;
 import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;

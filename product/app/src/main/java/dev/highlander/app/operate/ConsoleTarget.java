@@ -5,7 +5,7 @@ import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
 import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.internal.server.RunningUp;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;

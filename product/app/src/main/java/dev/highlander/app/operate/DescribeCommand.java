@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
 import dev.highlander.console.Json;
-import dev.highlander.workloads.internal.guard.outage.OutageEstimate;
+import dev.highlander.workloads.guard.outage.OutageEstimate;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

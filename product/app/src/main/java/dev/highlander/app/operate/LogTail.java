@@ -1,7 +1,7 @@
 package dev.highlander.app.operate;
 
 import dev.highlander.app.lifecycle.Printable;
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

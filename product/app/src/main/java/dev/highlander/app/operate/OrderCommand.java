@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Format;
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

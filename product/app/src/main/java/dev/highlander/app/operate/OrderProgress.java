@@ -1,7 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.workloads.internal.Rollout;
-import dev.highlander.workloads.internal.Rollout.State;
+import dev.highlander.workloads.controller.Rollout;
+import dev.highlander.workloads.controller.Rollout.State;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.pipeline.desired.LeasePauses;
+import dev.highlander.workloads.guard.lease.LeasePauses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

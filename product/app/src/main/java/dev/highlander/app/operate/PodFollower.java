@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

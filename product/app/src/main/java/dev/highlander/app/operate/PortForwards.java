@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.app.operate.ConsoleClient.Connection;
 import dev.highlander.resources.config.Setting;
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;

@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import dev.highlander.app.UserError;
 import dev.highlander.cron.internal.TimeZones;
 import dev.highlander.resources.schema.Spans;
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.objects.Timestamps;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;

@@ -6,7 +6,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.report.Timestamps;
+import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

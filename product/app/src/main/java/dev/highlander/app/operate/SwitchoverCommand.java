@@ -1,8 +1,8 @@
 package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
-import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.internal.guard.discovery.InjectedWorkload;
+import dev.highlander.workloads.guard.failover.Switchover;
+import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

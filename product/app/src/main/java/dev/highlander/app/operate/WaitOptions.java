@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Spans;
-import dev.highlander.workloads.internal.Rollout;
+import dev.highlander.workloads.controller.Rollout;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.RaftRecovery;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.sharding.worker.Permit;
 import dev.highlander.sharding.worker.Tenure;
-import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.base.api.Authority;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;

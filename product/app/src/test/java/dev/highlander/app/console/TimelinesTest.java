@@ -1,15 +1,15 @@
 package dev.highlander.app.console;
 
-import static dev.highlander.workloads.history.Tenure.Predecessor.DIRECT;
-import static dev.highlander.workloads.history.Tenure.Predecessor.MISSED;
-import static dev.highlander.workloads.history.Tenure.Predecessor.UNRELATED;
+import static dev.highlander.workloads.guard.holders.Tenure.Predecessor.DIRECT;
+import static dev.highlander.workloads.guard.holders.Tenure.Predecessor.MISSED;
+import static dev.highlander.workloads.guard.holders.Tenure.Predecessor.UNRELATED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.console.model.Timeline;
-import dev.highlander.workloads.history.HolderHistory.Known;
-import dev.highlander.workloads.history.Tenure;
-import dev.highlander.workloads.history.Tenure.Predecessor;
-import dev.highlander.workloads.history.Tenure.State;
+import dev.highlander.workloads.guard.holders.HolderHistory.Known;
+import dev.highlander.workloads.guard.holders.Tenure;
+import dev.highlander.workloads.guard.holders.Tenure.Predecessor;
+import dev.highlander.workloads.guard.holders.Tenure.State;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -16,7 +16,7 @@ import dev.highlander.resources.config.StorageType;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.FaultProxy;
 import dev.highlander.testkit.TestCluster;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@ package dev.highlander.app.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.TestCluster;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Map;

@@ -19,7 +19,7 @@ import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.testsupport.server.PostgresServer;
 import dev.highlander.testsupport.server.RedisServer;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.BufferedReader;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.app.controller.Definitions;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.highlander.app.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.HighlanderTest;
-import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package dev.highlander.app.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.workloads.WorkloadSettings;
-import dev.highlander.workloads.internal.guard.inject.InjectOptions;
-import dev.highlander.workloads.internal.guard.inject.Injector;
-import dev.highlander.workloads.internal.guard.inject.Manifest;
-import dev.highlander.workloads.internal.guard.inject.Uninjector;
+import dev.highlander.workloads.base.api.WorkloadSettings;
+import dev.highlander.workloads.injected.manifest.InjectOptions;
+import dev.highlander.workloads.injected.manifest.Injector;
+import dev.highlander.workloads.injected.manifest.Manifest;
+import dev.highlander.workloads.injected.manifest.Uninjector;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

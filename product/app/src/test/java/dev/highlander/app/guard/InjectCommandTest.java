@@ -3,7 +3,7 @@ package dev.highlander.app.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.workloads.internal.guard.inject.Manifest;
+import dev.highlander.workloads.injected.manifest.Manifest;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

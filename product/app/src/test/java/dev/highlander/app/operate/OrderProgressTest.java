@@ -3,8 +3,8 @@ package dev.highlander.app.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.internal.Rollout;
-import dev.highlander.workloads.internal.Rollout.State;
+import dev.highlander.workloads.controller.Rollout;
+import dev.highlander.workloads.controller.Rollout.State;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -17,7 +17,7 @@ import dev.highlander.sharding.manager.ShardManager;
 import dev.highlander.sharding.worker.Identity;
 import dev.highlander.sharding.worker.ShardWorker;
 import dev.highlander.testkit.TestCluster;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

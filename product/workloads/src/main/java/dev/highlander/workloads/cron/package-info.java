@@ -1,7 +1,5 @@
 /**
- * Schedules and admits the runs of cron jobs; {@code docs/internals/run-code.md} follows one through the code.
- *
- * <p>In: a CronJob, its Jobs and pods, its recorded history and the time. Out: the next action, and why the cron job is unhealthy. Pure.
+ * Cron jobs: a suspended CronJob holds the template, and the leader starts the runs by {@link dev.highlander.workloads.cron.rules.CronRules}.
  */
 @NullMarked
 package dev.highlander.workloads.cron;

@@ -1,5 +1,5 @@
 /**
- * The restart counters of a process. Pure.
+ * Processes: one pod, and one more for each standby, which the controller creates and replaces itself.
  */
 @NullMarked
 package dev.highlander.workloads.process;

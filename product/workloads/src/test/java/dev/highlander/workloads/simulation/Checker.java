@@ -4,7 +4,7 @@ import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.Guard;
-import dev.highlander.workloads.internal.guard.failover.lease.GuardReport;
+import dev.highlander.workloads.guard.lease.GuardReport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.simulation;
 
-import dev.highlander.workloads.internal.guard.failover.placement.NodeView;
+import dev.highlander.workloads.guard.placement.NodeView;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeSpec;

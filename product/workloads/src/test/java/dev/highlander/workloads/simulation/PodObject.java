@@ -2,7 +2,7 @@ package dev.highlander.workloads.simulation;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.pod.StandbyObject;
-import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;

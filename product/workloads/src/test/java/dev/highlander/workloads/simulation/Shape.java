@@ -1,11 +1,11 @@
 package dev.highlander.workloads.simulation;
 
-import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.guard.internal.GuardShape;
-import dev.highlander.workloads.internal.guard.inject.Manifests;
-import dev.highlander.workloads.internal.guard.pod.GuardTemplate;
-import dev.highlander.workloads.internal.guard.pod.PodContainers;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
+import dev.highlander.workloads.base.objects.PodContainers;
+import dev.highlander.workloads.guard.pod.GuardSettings;
+import dev.highlander.workloads.guard.pod.GuardShape;
+import dev.highlander.workloads.guard.pod.GuardTemplate;
+import dev.highlander.workloads.injected.manifest.Manifests;
 import io.fabric8.kubernetes.api.model.PodSchedulingGate;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;

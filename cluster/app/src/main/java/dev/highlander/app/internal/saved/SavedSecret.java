@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.saved;
 
 import dev.highlander.app.internal.deploy.ConfigNamespaces;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

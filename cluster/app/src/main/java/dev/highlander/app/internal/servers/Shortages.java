@@ -8,7 +8,7 @@ import dev.highlander.controlplane.node.pressure.Reserve;
 import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import dev.highlander.workloads.report.notify.ServerProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

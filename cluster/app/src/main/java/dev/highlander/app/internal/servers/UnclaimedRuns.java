@@ -3,7 +3,7 @@ package dev.highlander.app.internal.servers;
 import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.StartClaim;
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;

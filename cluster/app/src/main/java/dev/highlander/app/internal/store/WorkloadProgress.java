@@ -10,7 +10,7 @@ import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -18,7 +18,7 @@ import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.reconcile.internal.ProgramLimits;
 import dev.highlander.testkit.ManualTime;
-import dev.highlander.workloads.internal.pipeline.attempt.UnstartedPods;
+import dev.highlander.workloads.base.runs.UnstartedPods;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.pressure.Reserve;
 import dev.highlander.controlplane.node.pressure.Signal;
-import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import dev.highlander.workloads.report.notify.ServerProblem;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

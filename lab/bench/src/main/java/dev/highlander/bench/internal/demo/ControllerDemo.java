@@ -5,7 +5,7 @@ import dev.highlander.bench.election.server.Ports;
 import dev.highlander.bench.election.server.StoreKind;
 import dev.highlander.bench.failover.FailoverRun;
 import dev.highlander.bench.internal.HeartbeatPrograms;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;

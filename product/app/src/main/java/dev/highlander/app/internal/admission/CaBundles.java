@@ -8,7 +8,7 @@ import dev.highlander.controlplane.apiserver.http.pki.PkiException;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
-import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.base.api.ClientApi;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package dev.highlander.app.internal.deploy;
 
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.WorkloadController;
-import dev.highlander.workloads.internal.AppliedWorkloads;
-import dev.highlander.workloads.render.MarkedObject;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.base.objects.MarkedObject;
+import dev.highlander.workloads.base.objects.Marks;
+import dev.highlander.workloads.controller.AppliedWorkloads;
+import dev.highlander.workloads.controller.WorkloadController;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Map;

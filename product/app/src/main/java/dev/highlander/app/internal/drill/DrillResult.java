@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.drill;
 
-import dev.highlander.workloads.internal.guard.pod.Durations;
+import dev.highlander.workloads.base.reasons.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

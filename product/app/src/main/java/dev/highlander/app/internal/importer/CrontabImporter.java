@@ -9,7 +9,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.schema.Format;
-import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;

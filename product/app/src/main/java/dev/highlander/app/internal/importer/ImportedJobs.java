@@ -14,7 +14,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.internal.Refusal;
-import dev.highlander.workloads.internal.guard.inject.KubectlYaml;
+import dev.highlander.workloads.injected.manifest.KubectlYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

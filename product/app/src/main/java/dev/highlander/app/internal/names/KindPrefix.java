@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.names;
 
 import dev.highlander.console.model.WorkloadStatusView;
-import dev.highlander.workloads.internal.pipeline.apply.ApiErrors;
+import dev.highlander.workloads.base.api.ApiErrors;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.Optional;

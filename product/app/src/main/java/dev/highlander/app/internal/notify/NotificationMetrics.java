@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.notify;
 
-import dev.highlander.workloads.internal.pipeline.notify.Notifier;
-import dev.highlander.workloads.internal.pipeline.notify.Outbox;
+import dev.highlander.workloads.report.notify.Notifier;
+import dev.highlander.workloads.report.notify.Outbox;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.InstantSource;

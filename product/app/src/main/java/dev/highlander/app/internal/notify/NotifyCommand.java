@@ -6,7 +6,7 @@ import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
-import dev.highlander.workloads.internal.pipeline.notify.Sender;
+import dev.highlander.workloads.report.notify.Sender;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -15,7 +15,7 @@ import com.google.cloud.tools.jib.image.json.ManifestListTemplate;
 import com.google.cloud.tools.jib.image.json.ManifestTemplate;
 import com.google.cloud.tools.jib.registry.ManifestAndDigest;
 import com.google.cloud.tools.jib.registry.RegistryClient;
-import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.time.InstantSource;

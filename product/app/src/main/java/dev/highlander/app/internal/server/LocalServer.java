@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.server;
 
 import dev.highlander.console.model.ServerControl;
-import dev.highlander.workloads.internal.pipeline.notify.ServerProblem;
+import dev.highlander.workloads.report.notify.ServerProblem;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.highlander.app.internal.notify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.workloads.internal.pipeline.notify.Notifier;
-import dev.highlander.workloads.internal.pipeline.notify.Outbox;
+import dev.highlander.workloads.report.notify.Notifier;
+import dev.highlander.workloads.report.notify.Outbox;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.highlander.app.connection.TestProxy;
 import dev.highlander.testsupport.SystemMessages;
 import dev.highlander.testsupport.Tools;
-import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.pod.ImageConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

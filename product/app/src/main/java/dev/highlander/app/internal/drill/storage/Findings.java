@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.drill.storage;
 
-import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
+import dev.highlander.workloads.guard.storage.VolumeClassifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

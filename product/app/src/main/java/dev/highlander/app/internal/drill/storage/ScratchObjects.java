@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.drill.storage;
 
-import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolume;

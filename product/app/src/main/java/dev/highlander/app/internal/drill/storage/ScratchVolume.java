@@ -1,10 +1,10 @@
 package dev.highlander.app.internal.drill.storage;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.workloads.internal.guard.storage.CsiVolume;
-import dev.highlander.workloads.internal.guard.storage.PodVolume;
-import dev.highlander.workloads.internal.guard.storage.VolumeAttachment;
-import dev.highlander.workloads.internal.guard.storage.VolumeClassifier;
+import dev.highlander.workloads.guard.storage.CsiVolume;
+import dev.highlander.workloads.guard.storage.PodVolume;
+import dev.highlander.workloads.guard.storage.VolumeAttachment;
+import dev.highlander.workloads.guard.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,0 +1,5 @@
+/** Estimates the outage after the loss of a holder's node, from a cluster or from a manifest. No API. */
+@NullMarked
+package dev.highlander.workloads.guard.outage;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Nodes, and whether another one can take a pod. No API. */
+@NullMarked
+package dev.highlander.workloads.guard.placement;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Has one type that a released signature names. No API: it may change in any release. */
-@NullMarked
-package dev.highlander.workloads.internal.desired;
-
-import org.jspecify.annotations.NullMarked;

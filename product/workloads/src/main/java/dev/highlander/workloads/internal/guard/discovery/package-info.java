@@ -1,5 +1,0 @@
-/** Follows the workloads that {@code inject} has guarded. Their objects are somebody else's, and are never written. No API: anything here may change in any release. */
-@NullMarked
-package dev.highlander.workloads.internal.guard.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Nodes, and whether another one can take a pod. No API. */
-@NullMarked
-package dev.highlander.workloads.internal.guard.failover.placement;
-
-import org.jspecify.annotations.NullMarked;

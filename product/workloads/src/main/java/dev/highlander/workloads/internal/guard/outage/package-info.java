@@ -1,5 +1,0 @@
-/** Estimates the outage after the loss of a holder's node, from a cluster or from a manifest. No API. */
-@NullMarked
-package dev.highlander.workloads.internal.guard.outage;
-
-import org.jspecify.annotations.NullMarked;

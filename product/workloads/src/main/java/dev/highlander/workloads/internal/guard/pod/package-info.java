@@ -1,5 +1,0 @@
-/** What a guarded pod and its helper pods look like, for the controller and for {@code inject}. No API. */
-@NullMarked
-package dev.highlander.workloads.internal.guard.pod;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Creates what the guard of a declared workload needs before its pods start: Leases, rights and entry points. No API.
- */
-@NullMarked
-package dev.highlander.workloads.internal.guard.provision;
-
-import org.jspecify.annotations.NullMarked;

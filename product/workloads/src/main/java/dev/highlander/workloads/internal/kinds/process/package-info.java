@@ -1,7 +1,0 @@
-/**
- * Processes: one pod, and one more for each standby, which the controller creates and replaces itself.
- */
-@NullMarked
-package dev.highlander.workloads.internal.kinds.process;
-
-import org.jspecify.annotations.NullMarked;

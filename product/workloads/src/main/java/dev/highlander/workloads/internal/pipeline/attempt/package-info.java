@@ -1,5 +1,0 @@
-/** Turns pods, Jobs and events into the outcomes of attempts, without I/O. No API: it may change in any release. */
-@NullMarked
-package dev.highlander.workloads.internal.pipeline.attempt;
-
-import org.jspecify.annotations.NullMarked;

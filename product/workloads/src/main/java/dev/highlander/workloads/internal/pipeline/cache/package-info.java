@@ -1,7 +1,0 @@
-/**
- * The informer cache: what the cluster holds, including the writes that its watches have not delivered yet.
- */
-@NullMarked
-package dev.highlander.workloads.internal.pipeline.cache;
-
-import org.jspecify.annotations.NullMarked;

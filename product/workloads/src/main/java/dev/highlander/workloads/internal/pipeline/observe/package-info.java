@@ -1,7 +1,0 @@
-/**
- * Takes the snapshot of a declared workload from the caches. No API.
- */
-@NullMarked
-package dev.highlander.workloads.internal.pipeline.observe;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Reads the desired state, the informer cache and the controller's timers into an immutable snapshot of one workload.
- */
-@NullMarked
-package dev.highlander.workloads.internal.pipeline.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * Derives the status of a workload, and publishes it in its custom resource, in events and to the console.
- */
-@NullMarked
-package dev.highlander.workloads.internal.pipeline.status;
-
-import org.jspecify.annotations.NullMarked;

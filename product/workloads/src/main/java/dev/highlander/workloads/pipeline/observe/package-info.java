@@ -1,0 +1,7 @@
+/**
+ * Takes the snapshot of a declared workload from the caches. No API.
+ */
+@NullMarked
+package dev.highlander.workloads.pipeline.observe;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+/**
+ * Creates what the guard of a declared workload needs before its pods start: Leases, rights and entry points. No API.
+ */
+@NullMarked
+package dev.highlander.workloads.pipeline.provision;
+
+import org.jspecify.annotations.NullMarked;

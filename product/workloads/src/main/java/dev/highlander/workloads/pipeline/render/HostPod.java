@@ -1,0 +1,89 @@
+package dev.highlander.workloads.pipeline.render;
+
+import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.PodTemplate;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.workloads.base.objects.PodTemplates;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Turns the pod of a workload without an image into that of a {@link HostProgram}. */
+final class HostPod {
+    private HostPod() {}
+
+    /** Changes the pod in place if the workload is a host program, and returns it. */
+    static PodTemplateSpec of(PodTemplateSpec pod, WorkloadSpec spec) {
+        PodTemplate template = spec.template();
+        if (!template.isHostProgram()) {
+            return pod;
+        }
+        HostProgram.Mode mode = mode(spec);
+        Container main = PodTemplates.main(pod);
+        main.setImage(HostProgram.NO_IMAGE);
+        new HostProgram(mode, template.user().orElse(""), template.envFile().orElse("")).applyTo(pod.getSpec(), main);
+        pod.getSpec().setDnsPolicy("Default");
+        if (mode.isPlainProcess()) {
+            pod.getSpec().setAutomountServiceAccountToken(false);
+        }
+        if (template.failsOver()) {
+            // Only a node with this label can run the program below its gate.
+            pod.getSpec().getNodeSelector().put(HostProgram.FAILOVER_NODE_LABEL, "true");
+        }
+        return pod;
+    }
+
+    /** A host program's limits are ceilings, as under systemd. Without a request, the API server would reserve each limit. */
+    static void reserveOnlyRequests(PodTemplateSpec pod) {
+        ResourceRequirements resources = PodTemplates.main(pod).getResources();
+        if (!HostProgram.isIn(pod.getSpec()) || resources == null) {
+            return;
+        }
+        Map<String, Quantity> requests = new TreeMap<>(resources.getRequests());
+        // The request for any other resource must equal its limit.
+        for (String name : List.of("cpu", "memory", "ephemeral-storage")) {
+            if (resources.getLimits().containsKey(name)) {
+                requests.putIfAbsent(name, new Quantity("0"));
+            }
+        }
+        resources.setRequests(requests);
+    }
+
+    /** The gate of a program with {@code failover} is root, so the program's user must neither install it nor be its agent. */
+    static void runGuardAsRoot(PodSpec guarded) {
+        if (!HostProgram.failsOver(guarded)) {
+            return;
+        }
+        for (Container installerOrAgent : guarded.getInitContainers()) {
+            installerOrAgent.getSecurityContext().setRunAsUser(0L);
+            installerOrAgent.getSecurityContext().setRunAsGroup(0L);
+            installerOrAgent.getSecurityContext().setRunAsNonRoot(false);
+        }
+    }
+
+    /** Whether the node itself signals the programs of a script. A shell that passed the signal on would repeat it. */
+    static boolean signalsAllProcesses(WorkloadSpec spec, Container main) {
+        HostSignal signal = HostProgram.stopSignalOf(main).orElse(HostSignal.TERM);
+        return spec.template().isPlainProcess() && (mode(spec).isRun() || signal != HostSignal.TERM);
+    }
+
+    private static HostProgram.Mode mode(WorkloadSpec spec) {
+        if (!spec.template().isPlainProcess()) {
+            return HostProgram.Mode.CONTAINER;
+        }
+        if (spec instanceof CronJobSpec cron) {
+            return cron.concurrencyPolicy() == ConcurrencyPolicy.Allow
+                    ? HostProgram.Mode.CONCURRENT_RUN
+                    : HostProgram.Mode.EXCLUSIVE_RUN;
+        }
+        return HostProgram.Mode.PROCESS;
+    }
+}

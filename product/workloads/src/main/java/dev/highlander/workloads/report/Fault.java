@@ -1,9 +1,0 @@
-package dev.highlander.workloads.report;
-
-/**
- * Why a workload is unhealthy, where its own objects do not show it.
- *
- * @param reason one word, for conditions, events and metrics
- * @param message the cause and the remedy, for people
- */
-public record Fault(String reason, String message) {}
