@@ -32,7 +32,7 @@ class ChartFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crds", "fencing", "guard",
         "../product/workloads/src/main/resources/dev/highlander/workloads/guard/storage",
-        "../product/app/src/main/resources/dev/highlander/app/internal/admission",
+        "../product/app/src/main/resources/dev/highlander/app/controller/admission",
         "../product/app/src/main/resources/dev/highlander/app/doctor/rights"})
     void theChartHasCurrentCopies(Path originals) throws IOException {
         Path copies = HelmRelease.CHART.resolve(String.valueOf(originals.getFileName()));

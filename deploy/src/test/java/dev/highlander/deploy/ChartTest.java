@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
-import dev.highlander.app.Version;
+import dev.highlander.app.cli.Version;
 import dev.highlander.app.doctor.Finding;
 import dev.highlander.app.doctor.PermissionCheck;
 import dev.highlander.resources.config.ConfigReader;

@@ -3,9 +3,9 @@ package dev.highlander.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.app.controller.Definitions;
-import dev.highlander.app.controller.OwnershipStore;
-import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.client.LocalClients;

@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import dev.highlander.app.bench.LabCommands;
-import dev.highlander.app.internal.heap.OldGenerationLimit;
+import dev.highlander.app.cli.OldGenerationLimit;
 import dev.highlander.app.up.ClusterCommands;
 import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.guard.lease.LeaseObject;

@@ -2,6 +2,7 @@ package dev.highlander.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.app.cli.Version;
 import dev.highlander.testsupport.ProcessResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;

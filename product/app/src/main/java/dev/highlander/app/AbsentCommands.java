@@ -1,5 +1,6 @@
 package dev.highlander.app;
 
+import dev.highlander.app.cli.UserError;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -1,14 +1,15 @@
 package dev.highlander.app;
 
+import dev.highlander.app.cli.Version;
 import dev.highlander.app.controller.ControllerCommand;
 import dev.highlander.app.controller.EpochCommand;
+import dev.highlander.app.controller.notify.NotifyCommand;
 import dev.highlander.app.doctor.DoctorCommand;
 import dev.highlander.app.guard.DrillCommand;
 import dev.highlander.app.guard.InjectCommand;
 import dev.highlander.app.guard.LockCommand;
 import dev.highlander.app.guard.UninjectCommand;
-import dev.highlander.app.internal.importer.ImportCommand;
-import dev.highlander.app.internal.notify.NotifyCommand;
+import dev.highlander.app.importer.ImportCommand;
 import dev.highlander.app.operate.DescribeCommand;
 import dev.highlander.app.operate.EventsCommand;
 import dev.highlander.app.operate.HistoryCommand;

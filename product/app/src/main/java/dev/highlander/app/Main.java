@@ -1,7 +1,8 @@
 package dev.highlander.app;
 
-import dev.highlander.app.internal.heap.OldGenerationLimit;
-import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.app.cli.KubectlPlugin;
+import dev.highlander.app.cli.OldGenerationLimit;
+import dev.highlander.app.cli.Version;
 import dev.highlander.cron.internal.TimeZones;
 import java.util.List;
 import java.util.ServiceLoader;

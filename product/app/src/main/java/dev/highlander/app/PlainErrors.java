@@ -1,6 +1,7 @@
 package dev.highlander.app;
 
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.workloads.injected.manifest.ManifestException;

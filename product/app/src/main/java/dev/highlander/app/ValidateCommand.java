@@ -1,6 +1,9 @@
 package dev.highlander.app;
 
-import dev.highlander.app.internal.limits.ProgramLimitOptions;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.ProgramLimitOptions;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.cron.internal.TimeZones;

@@ -3,7 +3,7 @@ package dev.highlander.app.envtest;
 import static dev.highlander.guard.gate.GateTools.quote;
 
 import dev.highlander.app.Main;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.node.fleet.Span;
 import dev.highlander.guard.gate.GateTools;
 import java.io.File;

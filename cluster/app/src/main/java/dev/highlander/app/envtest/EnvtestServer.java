@@ -1,10 +1,10 @@
 package dev.highlander.app.envtest;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.Version;
-import dev.highlander.app.lifecycle.Aside;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.cli.Aside;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Foreground;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Version;
 import dev.highlander.app.node.SimulatedNodes;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.access.GroupAuthorizer;

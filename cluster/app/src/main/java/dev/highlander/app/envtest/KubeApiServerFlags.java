@@ -1,6 +1,6 @@
 package dev.highlander.app.envtest;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package dev.highlander.app.node;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 
 /**
  * The operating system of a node.

@@ -1,6 +1,6 @@
 package dev.highlander.app.node;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;

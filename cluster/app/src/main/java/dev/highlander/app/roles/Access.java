@@ -1,6 +1,6 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.access.GroupAuthorizer;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;

@@ -1,8 +1,9 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.PartOptions;
 import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.controlplane.controllers.Controllers;
 import dev.highlander.controlplane.controllers.defaults.ApiServiceController;

@@ -1,6 +1,6 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;

@@ -1,8 +1,7 @@
 package dev.highlander.app.roles;
 
-import java.util.function.Supplier;
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.cli.Periodic;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.Tls;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The certificate in a node's kubeconfig, which serves as both its client and its server certificate. */

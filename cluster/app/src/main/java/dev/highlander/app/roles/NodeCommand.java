@@ -1,15 +1,16 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.Version;
-import dev.highlander.app.internal.home.HomeDirectory;
-import dev.highlander.app.internal.limits.ProgramLimitOptions;
-import dev.highlander.app.internal.shutdown.ForcedStop;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Foreground;
-import dev.highlander.app.lifecycle.Output;
-import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.ForcedStop;
+import dev.highlander.app.cli.Foreground;
+import dev.highlander.app.cli.HomeDirectory;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.Periodic;
+import dev.highlander.app.cli.ProgramLimitOptions;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Version;
+import dev.highlander.app.connect.ConnectionOptions;
 import dev.highlander.app.node.LocalNodes;
 import dev.highlander.app.node.PodRangeOption;
 import dev.highlander.app.node.RuntimeChoice;

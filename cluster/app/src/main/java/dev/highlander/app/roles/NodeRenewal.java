@@ -1,11 +1,13 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Kubeconfig;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.internal.renewal.NodeRenewalSigner;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
+import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -25,8 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest;
-import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequestBuilder;
+
 /**
  * Renews the certificate in a node's kubeconfig after 80% of its lifetime, by a CSR for a new key. The node's client and
  * server then find it in that file. A failed run is continued by the next. Not thread-safe.

@@ -1,6 +1,7 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.connect.PartOptions;
 import dev.highlander.controlplane.scheduler.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.Callable;

@@ -1,16 +1,16 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.Version;
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Foreground;
+import dev.highlander.app.cli.HomeDirectory;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Version;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.internal.store.LostChanges;
 import dev.highlander.app.internal.store.SharedStoreOptions;
 import dev.highlander.app.internal.store.Storage;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Foreground;
-import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.AllNodes;
 import dev.highlander.app.node.LocalNodes;
 import dev.highlander.app.node.ServiceRangeOption;

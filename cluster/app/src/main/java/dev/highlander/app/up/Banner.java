@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.Version;
+import dev.highlander.app.cli.Version;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.internal.processes.ChildProcesses;
 import dev.highlander.app.internal.store.DataDirectory;

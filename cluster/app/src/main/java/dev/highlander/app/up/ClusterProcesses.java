@@ -1,8 +1,10 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.Version;
-import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Version;
+import dev.highlander.app.connect.KubernetesClients;
 import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.keys.ComponentKubeconfig;
@@ -15,8 +17,6 @@ import dev.highlander.app.internal.processes.FreePorts;
 import dev.highlander.app.internal.servers.FormerNodes;
 import dev.highlander.app.internal.servers.Shortages;
 import dev.highlander.app.internal.store.DataDirectory;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.app.roles.Access;

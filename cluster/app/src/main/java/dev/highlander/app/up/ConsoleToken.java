@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.internal.server.PrivateFiles;
+import dev.highlander.app.cli.data.PrivateFiles;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.Setting;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.internal.processes.ControllerGroup;
 import dev.highlander.resources.config.Setting;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.cli.Output;
 import dev.highlander.app.controller.RecentEvents;
-import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.reconcile.internal.PodNotice;

@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.limits.ProgramLimitOptions;
+import dev.highlander.app.cli.ProgramLimitOptions;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.resources.config.LoadedConfig;

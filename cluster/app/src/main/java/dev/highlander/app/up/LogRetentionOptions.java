@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.controlplane.node.internal.LogRetention;
 import java.time.Duration;

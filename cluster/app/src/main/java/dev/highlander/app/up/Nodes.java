@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.Version;
+import dev.highlander.app.cli.Version;
 import dev.highlander.controlplane.apiserver.internal.version.KubernetesVersion;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;

@@ -2,7 +2,7 @@ package dev.highlander.app.up;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Printable;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,12 +1,12 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.deploy.ReloadSocket;
-import dev.highlander.app.internal.deploy.ReloadSocket.Request;
-import dev.highlander.app.internal.deploy.ReloadSocket.Response;
-import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.controller.config.ReloadSocket;
+import dev.highlander.app.controller.config.ReloadSocket.Request;
+import dev.highlander.app.controller.config.ReloadSocket.Response;
 import dev.highlander.app.internal.servers.FormerNodes;
-import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
 import java.nio.file.Files;

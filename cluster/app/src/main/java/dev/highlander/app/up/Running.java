@@ -1,14 +1,14 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.data.AcceptedConfig;
+import dev.highlander.app.cli.data.RunningUp;
 import dev.highlander.app.controller.RunningController;
-import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.controller.config.ReloadSocket;
 import dev.highlander.app.internal.processes.ChildProcesses;
 import dev.highlander.app.internal.processes.ControllerGroup;
-import dev.highlander.app.internal.server.AcceptedConfig;
-import dev.highlander.app.internal.server.RunningUp;
 import dev.highlander.app.internal.store.DataDirectory;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.ownership.time.TimeSource;
@@ -85,7 +85,7 @@ final class Running implements AutoCloseable {
     /**
      * Reloads the configuration file when it changes. Controllers in child processes do that themselves.
      *
-     * @param again rereads the file; throws {@link dev.highlander.app.UserError} if it is invalid
+     * @param again rereads the file; throws {@link dev.highlander.app.cli.UserError} if it is invalid
      */
     void follow(LoadedConfig loaded, Supplier<LoadedConfig> again) {
         InstantSource clock = InstantSource.system();

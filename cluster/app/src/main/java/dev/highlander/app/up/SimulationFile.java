@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.node.fleet.PodCourse;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.fleet.Simulation.NodeGroup;

@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.schema.Quantity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

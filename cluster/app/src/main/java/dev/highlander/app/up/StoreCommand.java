@@ -1,9 +1,9 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.cli.HomeDirectory;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
 import dev.highlander.app.internal.keys.KeyFolder;
-import dev.highlander.app.internal.server.DataDirectories;
 import dev.highlander.app.internal.store.SharedStoreOptions;
 import dev.highlander.app.internal.store.StoreMaintenance;
 import dev.highlander.app.internal.store.StoreSite;

@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Output;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Output;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.workloads.base.objects.Marks;

@@ -3,7 +3,7 @@ package dev.highlander.app.node;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import org.junit.jupiter.api.Test;
 
 class OperatingSystemTest {

@@ -3,7 +3,7 @@ package dev.highlander.app.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.cli.Periodic;
 import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
 import dev.highlander.controlplane.apiserver.http.Tls;

@@ -1,7 +1,11 @@
 package dev.highlander.app.roles;
 
-import dev.highlander.app.connection.KubernetesClients;
-import dev.highlander.app.lifecycle.Closing;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.connect.KubernetesClients;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
@@ -29,9 +33,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 @Tag("integration")
 class NodeRenewalTest {

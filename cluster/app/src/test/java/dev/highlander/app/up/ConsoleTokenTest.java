@@ -2,8 +2,8 @@ package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.console.ConsoleEntrance;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
 import dev.highlander.resources.config.HighlanderConfig;

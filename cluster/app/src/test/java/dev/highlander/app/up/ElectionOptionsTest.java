@@ -3,7 +3,7 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.Configuration;
+import dev.highlander.app.cli.Configuration;
 import dev.highlander.app.internal.keys.Renewals;
 import dev.highlander.app.internal.processes.ControllerGroup;
 import dev.highlander.app.internal.processes.ControllerParts;

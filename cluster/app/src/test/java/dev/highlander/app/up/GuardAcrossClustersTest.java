@@ -4,8 +4,8 @@ import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.app.controller.OwnershipStore;
-import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.app.controller.SingletonController;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.guard.internal.NativeGate;

@@ -2,7 +2,7 @@ package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.app.Configuration;
+import dev.highlander.app.cli.Configuration;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.io.IOException;
 import java.nio.file.Files;

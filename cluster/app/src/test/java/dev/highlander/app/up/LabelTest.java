@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.app.internal.admission.LocalWebhook;
+import dev.highlander.app.controller.admission.LocalWebhook;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.workloads.base.api.WorkloadSettings;

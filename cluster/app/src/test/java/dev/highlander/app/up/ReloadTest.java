@@ -3,8 +3,8 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.internal.deploy.ReloadSocket;
-import dev.highlander.app.internal.server.PrivateFiles;
+import dev.highlander.app.cli.data.PrivateFiles;
+import dev.highlander.app.controller.config.ReloadSocket;
 import dev.highlander.app.up.RunningWorld.Printed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

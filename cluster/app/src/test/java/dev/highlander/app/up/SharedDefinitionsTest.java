@@ -2,7 +2,7 @@ package dev.highlander.app.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.client.LocalClients;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.internal.keys.KeyFolder;
 import dev.highlander.app.internal.processes.ControllerGroup;
 import dev.highlander.app.internal.store.DataDirectory;
 import dev.highlander.app.internal.store.SharedStoreOptions;
 import dev.highlander.app.internal.store.Storage;
-import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.testsupport.server.PostgresServer;
 import io.fabric8.kubernetes.api.model.ConfigMap;

@@ -3,7 +3,7 @@ package dev.highlander.app.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.fleet.Span;
 import io.fabric8.kubernetes.api.model.Quantity;

@@ -1,6 +1,6 @@
 package dev.highlander.app.bench;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.ownership.simulator.Campaign;
 import dev.highlander.ownership.simulator.CampaignResult;
 import dev.highlander.ownership.simulator.Occurrence;

@@ -2,7 +2,7 @@ package dev.highlander.app.bench;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Output;
 import dev.highlander.app.up.TrainingLoad;
 import dev.highlander.bench.api.Exercise;
 import dev.highlander.bench.cluster.ClusterOptions;

@@ -1,8 +1,8 @@
 package dev.highlander.release;
 
 import dev.highlander.app.controller.ConfiguredCertificate;
-import dev.highlander.app.internal.notify.NotificationMetrics;
-import dev.highlander.app.roles.ShardMetrics;
+import dev.highlander.app.controller.notify.NotificationMetrics;
+import dev.highlander.app.shards.ShardMetrics;
 import dev.highlander.app.up.CertificateMetrics;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;

@@ -2,7 +2,7 @@ package dev.highlander.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.cli.HomeDirectory;
 import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.highlander.app.controller;
 
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;

@@ -1,12 +1,16 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.Version;
-import dev.highlander.app.internal.admission.ServiceWebhook;
-import dev.highlander.app.internal.deploy.LocalWorkloads;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Foreground;
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.Foreground;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.Version;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.connect.stores.StorageOptions;
+import dev.highlander.app.controller.admission.ServiceWebhook;
+import dev.highlander.app.controller.config.LocalWorkloads;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;

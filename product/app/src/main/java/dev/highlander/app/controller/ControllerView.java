@@ -1,8 +1,9 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.Version;
-import dev.highlander.app.console.WorkloadDetails;
-import dev.highlander.app.shards.picture.ShardWatch;
+import dev.highlander.app.cli.Version;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.controller.console.WorkloadDetails;
+import dev.highlander.app.controller.shards.ShardWatch;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.console.model.ControllerStatus;
 import dev.highlander.console.model.ControllersView;

@@ -1,7 +1,7 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Aside;
+import dev.highlander.app.cli.Aside;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.workloads.base.objects.MarkedObject;

@@ -1,8 +1,11 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.connect.stores.StorageOptions;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.Lease;

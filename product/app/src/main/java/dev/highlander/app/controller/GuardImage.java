@@ -1,9 +1,9 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.internal.registry.Proxies;
-import dev.highlander.app.internal.registry.Registries;
-import dev.highlander.app.internal.registry.RegistrySettings;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.connect.registry.Proxies;
+import dev.highlander.app.connect.registry.Registries;
+import dev.highlander.app.connect.registry.RegistrySettings;
 import dev.highlander.resources.config.GuardConfig;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.RegistryConfig;

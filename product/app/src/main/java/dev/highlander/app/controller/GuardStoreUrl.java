@@ -1,5 +1,6 @@
 package dev.highlander.app.controller;
 
+import dev.highlander.app.connect.stores.OwnershipStore;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.internal.deploy.WorkloadSupply;
+import dev.highlander.app.controller.config.WorkloadSupply;
 import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;

@@ -1,6 +1,6 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.connection.ControllerPods;
+import dev.highlander.app.connect.ControllerPods;
 import dev.highlander.console.model.ControllersView.Controller;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;

@@ -1,6 +1,6 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;

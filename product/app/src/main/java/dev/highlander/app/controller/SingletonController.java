@@ -1,8 +1,11 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.internal.deploy.LocalWorkloads;
-import dev.highlander.app.internal.deploy.WorkloadSet;
-import dev.highlander.app.internal.deploy.WorkloadSupply;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.controller.config.LocalWorkloads;
+import dev.highlander.app.controller.config.WorkloadSet;
+import dev.highlander.app.controller.config.WorkloadSupply;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;

@@ -1,7 +1,7 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.admission.ServiceWebhook;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.admission.ServiceWebhook;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Configuration;
 import dev.highlander.guard.internal.witness.Datagrams;
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.guard.internal.witness.Witness;

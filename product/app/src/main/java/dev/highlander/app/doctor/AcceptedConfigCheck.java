@@ -1,8 +1,8 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.server.AcceptedConfig;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.AcceptedConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.controller.OwnershipStores;
-import dev.highlander.app.controller.StorageOptions;
-import dev.highlander.app.internal.home.HomeDirectory;
-import dev.highlander.app.internal.kubectl.KubectlPlugin;
-import dev.highlander.app.internal.server.DataDirectories;
-import dev.highlander.app.internal.server.RunningUp;
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.HomeDirectory;
+import dev.highlander.app.cli.KubectlPlugin;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.cli.data.RunningUp;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.connect.stores.StorageOptions;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.time.SystemTime;

@@ -1,6 +1,6 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;

@@ -1,6 +1,6 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.resources.config.HighlanderConfig;

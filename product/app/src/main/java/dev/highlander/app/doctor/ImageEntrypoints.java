@@ -1,7 +1,7 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.internal.registry.Registries;
-import dev.highlander.app.internal.registry.UserRegistries;
+import dev.highlander.app.connect.registry.Registries;
+import dev.highlander.app.connect.registry.UserRegistries;
 import dev.highlander.workloads.base.objects.PodContainers;
 import dev.highlander.workloads.guard.pod.ImageConfig;
 import io.fabric8.kubernetes.api.model.Container;

@@ -1,7 +1,7 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.connection.ControllerPods;
-import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.connect.ControllerPods;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;

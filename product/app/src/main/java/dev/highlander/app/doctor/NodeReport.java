@@ -1,9 +1,9 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.outage.InstalledControllers;
-import dev.highlander.app.lifecycle.Printable;
-import dev.highlander.app.operate.Table;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.workloads.base.api.ApiErrors;

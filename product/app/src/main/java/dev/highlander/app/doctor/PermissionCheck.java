@@ -2,7 +2,7 @@ package dev.highlander.app.doctor;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
-import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;

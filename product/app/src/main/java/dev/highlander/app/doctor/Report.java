@@ -2,8 +2,8 @@ package dev.highlander.app.doctor;
 
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.PrintWriter;

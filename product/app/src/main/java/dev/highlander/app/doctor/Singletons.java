@@ -1,10 +1,10 @@
 package dev.highlander.app.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.outage.InstalledControllers;
-import dev.highlander.app.lifecycle.Printable;
-import dev.highlander.app.operate.Table;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.resources.schema.Spans;

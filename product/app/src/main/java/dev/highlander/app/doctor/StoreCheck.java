@@ -1,6 +1,6 @@
 package dev.highlander.app.doctor;
 
-import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseStore;

@@ -1,6 +1,6 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.base.api.WorkloadSettings;

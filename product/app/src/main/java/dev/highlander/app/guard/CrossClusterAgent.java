@@ -1,6 +1,6 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.guard.agent.PodAgent;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.agent.PodLayout.Variable;

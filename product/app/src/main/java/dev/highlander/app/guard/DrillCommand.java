@@ -1,14 +1,14 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.internal.drill.DrillResult;
-import dev.highlander.app.internal.drill.DrillScope;
-import dev.highlander.app.internal.drill.FailoverDrill;
-import dev.highlander.app.internal.drill.PodReplacement;
-import dev.highlander.app.internal.drill.storage.StorageDrill;
-import dev.highlander.app.internal.names.KindPrefix;
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.KindPrefix;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.guard.drill.DrillResult;
+import dev.highlander.app.guard.drill.DrillScope;
+import dev.highlander.app.guard.drill.FailoverDrill;
+import dev.highlander.app.guard.drill.PodReplacement;
+import dev.highlander.app.guard.drill.storage.StorageDrill;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;

@@ -1,6 +1,6 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.schema.Spans;
 import java.time.Duration;

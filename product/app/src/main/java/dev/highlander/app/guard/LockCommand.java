@@ -1,15 +1,15 @@
 package dev.highlander.app.guard;
 
 import ch.qos.logback.classic.Level;
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.controller.OwnershipStores;
-import dev.highlander.app.controller.StorageOptions;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.PlainLog;
-import dev.highlander.app.lifecycle.Signals;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.PlainLog;
+import dev.highlander.app.cli.Signals;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.connect.stores.StorageOptions;
 import dev.highlander.guard.internal.lock.ChildGate;
 import dev.highlander.guard.internal.lock.GateProcess;
 import dev.highlander.guard.internal.lock.LockRun;

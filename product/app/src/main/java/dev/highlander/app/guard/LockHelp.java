@@ -1,6 +1,6 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.internal.kubectl.KubectlPlugin;
+import dev.highlander.app.cli.KubectlPlugin;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.IModelTransformer;

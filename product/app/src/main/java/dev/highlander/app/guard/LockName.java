@@ -1,6 +1,6 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.workloads.guard.pod.GuardSettings;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.highlander.app.guard;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.document.YamlDocument;
 import dev.highlander.workloads.injected.manifest.Manifest;
 import java.io.IOException;

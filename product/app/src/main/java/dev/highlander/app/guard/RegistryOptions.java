@@ -1,9 +1,9 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.registry.Registries;
-import dev.highlander.app.internal.registry.RegistrySettings;
-import dev.highlander.app.internal.registry.UserRegistries;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.registry.Registries;
+import dev.highlander.app.connect.registry.RegistrySettings;
+import dev.highlander.app.connect.registry.UserRegistries;
 import dev.highlander.workloads.guard.pod.ImageConfig;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.highlander.app.guard;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.drill.storage.StorageDrill;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.guard.drill.storage.StorageDrill;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

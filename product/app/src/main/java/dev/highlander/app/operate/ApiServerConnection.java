@@ -1,7 +1,8 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.console.ControllerOrders;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.console.ControllerOrders;
 import dev.highlander.console.internal.LocalRoutes;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.workloads.base.api.WorkloadSettings;

@@ -2,6 +2,7 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -2,6 +2,8 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;

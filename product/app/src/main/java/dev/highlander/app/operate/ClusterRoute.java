@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.operate.ConsoleClient.Connection;
 import dev.highlander.app.operate.ConsoleClient.Connector;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.internal.kubectl.KubectlPlugin;
-import dev.highlander.app.internal.server.DataDirectories;
-import dev.highlander.app.internal.server.RunningUp;
+import dev.highlander.app.cli.KubectlPlugin;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.cli.data.RunningUp;
+import dev.highlander.app.connect.Clusters;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.OwnKey;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.tls.PemCertificates;

@@ -2,7 +2,9 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.console.Json;
 import dev.highlander.workloads.guard.outage.OutageEstimate;
 import java.io.IOException;

@@ -1,7 +1,10 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.Table;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.workloads.base.objects.Timestamps;
 import dev.highlander.workloads.base.reasons.Durations;

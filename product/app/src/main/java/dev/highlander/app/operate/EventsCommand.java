@@ -2,7 +2,10 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Watch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,10 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.Watch;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

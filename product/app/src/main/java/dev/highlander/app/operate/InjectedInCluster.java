@@ -2,10 +2,10 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
-import dev.highlander.app.console.WorkloadDetails;
-import dev.highlander.app.internal.names.KindPrefix;
-import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.cli.KindPrefix;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.InstalledControllers;
+import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.WorkloadStatusView;

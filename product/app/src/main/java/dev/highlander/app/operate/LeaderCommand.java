@@ -3,6 +3,7 @@ package dev.highlander.app.operate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.cli.OutputOptions;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;

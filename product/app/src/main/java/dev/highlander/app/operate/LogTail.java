@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Printable;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.BufferedReader;
 import java.io.IOException;

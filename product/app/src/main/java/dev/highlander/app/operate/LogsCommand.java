@@ -1,6 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
 import java.net.http.HttpHeaders;

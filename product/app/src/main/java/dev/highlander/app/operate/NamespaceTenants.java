@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.connect.InstalledControllers;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;

@@ -1,7 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.app.controller.RecentEvents;
+import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.console.internal.WorkloadSource;
 import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.RefusedException;

@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.BufferedInputStream;
 import java.io.IOException;

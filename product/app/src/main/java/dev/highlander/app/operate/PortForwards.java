@@ -1,7 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.connection.ControllerPods;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.ControllerPods;
 import dev.highlander.app.operate.ConsoleClient.Connection;
 import dev.highlander.resources.config.Setting;
 import dev.highlander.workloads.base.runs.PodFacts;

@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.cron.internal.TimeZones;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.base.objects.Timestamps;

@@ -1,6 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;

@@ -2,7 +2,11 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;

@@ -1,7 +1,10 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,6 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.reconcile.internal.HostSignal;
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,7 +1,11 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Printable;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.Watch;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;

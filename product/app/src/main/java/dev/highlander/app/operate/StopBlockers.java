@@ -1,7 +1,8 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.HttpURLConnection;

@@ -1,6 +1,7 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.workloads.guard.failover.Switchover;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import java.io.IOException;

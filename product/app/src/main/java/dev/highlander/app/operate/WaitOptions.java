@@ -2,7 +2,8 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.ConsoleException;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.controller.Rollout;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.io.PrintWriter;
 import java.util.List;

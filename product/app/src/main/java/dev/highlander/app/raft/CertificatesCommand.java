@@ -1,6 +1,6 @@
 package dev.highlander.app.raft;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;

@@ -1,7 +1,7 @@
 package dev.highlander.app.raft;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.operate.Table;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftException;

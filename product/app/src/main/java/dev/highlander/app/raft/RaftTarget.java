@@ -1,11 +1,11 @@
 package dev.highlander.app.raft;
 
-import dev.highlander.app.ConfigOptions;
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.RaftSettings;
-import dev.highlander.app.controller.StorageOptions;
-import dev.highlander.app.internal.server.DataDirectories;
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.connect.stores.RaftSettings;
+import dev.highlander.app.connect.stores.StorageOptions;
 import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftException;
 import dev.highlander.ownership.time.SystemTime;

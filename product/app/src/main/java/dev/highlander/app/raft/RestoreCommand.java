@@ -1,8 +1,8 @@
 package dev.highlander.app.raft;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.RaftRecovery;

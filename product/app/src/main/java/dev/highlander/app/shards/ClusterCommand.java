@@ -1,7 +1,7 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.shards.picture.Division;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.shards.Division;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardInstance;

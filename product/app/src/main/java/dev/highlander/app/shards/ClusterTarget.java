@@ -1,9 +1,9 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.internal.home.HomeDirectory;
-import dev.highlander.app.internal.kubectl.KubectlPlugin;
-import dev.highlander.app.internal.server.DataDirectories;
+import dev.highlander.app.cli.HomeDirectory;
+import dev.highlander.app.cli.KubectlPlugin;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.connect.Clusters;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.File;
 import java.nio.file.Files;

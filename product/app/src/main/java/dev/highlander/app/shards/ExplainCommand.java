@@ -1,9 +1,9 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.operate.OutputOptions;
-import dev.highlander.app.shards.picture.Division;
-import dev.highlander.app.shards.picture.Explanation;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.shards.Division;
+import dev.highlander.app.controller.shards.Explanation;
 import dev.highlander.console.Json;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardConfigSpec.Selection;

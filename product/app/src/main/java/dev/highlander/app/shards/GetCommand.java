@@ -1,11 +1,11 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.operate.Ages;
-import dev.highlander.app.operate.OutputOptions;
-import dev.highlander.app.operate.Table;
-import dev.highlander.app.operate.Watch;
-import dev.highlander.app.shards.picture.Division;
-import dev.highlander.app.shards.picture.DivisionViews;
+import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.Watch;
+import dev.highlander.app.controller.shards.Division;
+import dev.highlander.app.controller.shards.DivisionViews;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.DivisionView;
 import dev.highlander.console.model.DivisionView.Shard;

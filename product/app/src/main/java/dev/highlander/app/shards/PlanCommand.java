@@ -1,11 +1,11 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.UserError;
-import dev.highlander.app.operate.OutputOptions;
-import dev.highlander.app.operate.Table;
-import dev.highlander.app.shards.picture.Division;
-import dev.highlander.app.shards.picture.DivisionViews;
-import dev.highlander.app.shards.picture.Plan;
+import dev.highlander.app.cli.OutputOptions;
+import dev.highlander.app.cli.Table;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.shards.Division;
+import dev.highlander.app.controller.shards.DivisionViews;
+import dev.highlander.app.controller.shards.Plan;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.DivisionView.Span;
 import dev.highlander.resources.shard.LoadBalanceStrategy;

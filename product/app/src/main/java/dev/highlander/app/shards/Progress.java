@@ -1,6 +1,6 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.function.Consumer;

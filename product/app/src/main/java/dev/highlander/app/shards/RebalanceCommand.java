@@ -1,7 +1,7 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.shards.picture.Division;
-import dev.highlander.app.shards.picture.Plan;
+import dev.highlander.app.controller.shards.Division;
+import dev.highlander.app.controller.shards.Plan;
 import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.sharding.ring.SlotSet;

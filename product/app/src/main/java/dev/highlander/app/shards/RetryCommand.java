@@ -2,8 +2,8 @@ package dev.highlander.app.shards;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
-import dev.highlander.app.shards.picture.Division;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.shards.Division;
 import dev.highlander.resources.shard.ShardConfigSpec.Selection;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardInstanceStatus;

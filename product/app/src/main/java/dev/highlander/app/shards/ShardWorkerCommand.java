@@ -1,12 +1,12 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.controller.Clusters;
-import dev.highlander.app.internal.health.HealthPort;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Foreground;
-import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.Foreground;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.connect.Clusters;
+import dev.highlander.app.connect.HealthPort;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;

@@ -1,7 +1,5 @@
 package dev.highlander.app.shards;
 
-import dev.highlander.app.labels.ShardLabelsCommand;
-import dev.highlander.app.roles.ShardManagerCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;

@@ -1,8 +1,8 @@
 package dev.highlander.app.shards;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
-import dev.highlander.app.shards.picture.Division;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.shards.Division;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfig;

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.Configuration;
 import dev.highlander.app.Main;
-import dev.highlander.app.UserError;
-import dev.highlander.app.Version;
-import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.Version;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.LoadedConfig;

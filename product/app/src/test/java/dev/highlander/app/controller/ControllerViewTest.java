@@ -3,7 +3,9 @@ package dev.highlander.app.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.shards.picture.ShardWatch;
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
+import dev.highlander.app.controller.shards.ShardWatch;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.Readiness;
 import dev.highlander.ownership.time.SystemTime;

@@ -3,6 +3,8 @@ package dev.highlander.app.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.connect.stores.OwnershipStore;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.LeadershipChange;
 import dev.highlander.ownership.Epoch;

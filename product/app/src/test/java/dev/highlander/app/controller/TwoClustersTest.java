@@ -3,6 +3,7 @@ package dev.highlander.app.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.connect.stores.OwnershipStore;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.InProcessLeaseStore;

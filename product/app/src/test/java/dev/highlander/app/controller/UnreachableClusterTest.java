@@ -3,7 +3,8 @@ package dev.highlander.app.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.connect.KubernetesClients;
+import dev.highlander.app.connect.stores.OwnershipStore;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.InProcessLeaseStore;
 import dev.highlander.ownership.time.SystemTime;

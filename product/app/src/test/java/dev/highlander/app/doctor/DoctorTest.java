@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Main;
+import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.app.controller.Definitions;
-import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.resources.config.ConfigReader;

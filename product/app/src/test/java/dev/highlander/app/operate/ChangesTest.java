@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.app.cli.OutputOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

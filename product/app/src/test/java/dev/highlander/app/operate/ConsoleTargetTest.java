@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.server.DataDirectories;
-import dev.highlander.app.internal.server.RunningUp;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.DataDirectories;
+import dev.highlander.app.cli.data.RunningUp;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

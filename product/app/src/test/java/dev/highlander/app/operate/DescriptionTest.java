@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.WorkloadDetail;

@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -3,7 +3,7 @@ package dev.highlander.app.operate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.connection.ControllerPods;
+import dev.highlander.app.connect.ControllerPods;
 import dev.highlander.app.controller.Definitions;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;

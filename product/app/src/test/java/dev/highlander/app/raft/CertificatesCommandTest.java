@@ -3,7 +3,7 @@ package dev.highlander.app.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.ownership.raft.tls.NodeTls;
 import dev.highlander.ownership.raft.tls.TlsFiles;

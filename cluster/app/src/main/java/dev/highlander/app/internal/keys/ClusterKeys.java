@@ -1,21 +1,21 @@
 package dev.highlander.app.internal.keys;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Index;
 import dev.highlander.controlplane.store.Key;
+import dev.highlander.controlplane.store.Outcome;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.View;
-import dev.highlander.controlplane.apiserver.json.Json;
-import dev.highlander.controlplane.store.Outcome;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.Base64;

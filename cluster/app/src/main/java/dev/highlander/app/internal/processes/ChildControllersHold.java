@@ -1,8 +1,8 @@
 package dev.highlander.app.internal.processes;
 
+import dev.highlander.app.cli.Periodic;
 import dev.highlander.app.controller.SingletonController;
-import dev.highlander.app.internal.deploy.StartHold;
-import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.controller.config.StartHold;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.base.api.WorkloadListener;

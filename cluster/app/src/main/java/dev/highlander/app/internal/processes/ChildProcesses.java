@@ -1,8 +1,8 @@
 package dev.highlander.app.internal.processes;
 
 import dev.highlander.app.Main;
-import dev.highlander.app.lifecycle.Output;
-import dev.highlander.app.lifecycle.Supervised;
+import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.Supervised;
 import dev.highlander.ownership.internal.ExponentialBackoff;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.BufferedReader;

@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.processes;
 
-import dev.highlander.app.console.ConsoleEntrance;
-import dev.highlander.app.internal.deploy.ReloadSocket;
+import dev.highlander.app.controller.config.ReloadSocket;
+import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.app.internal.keys.Renewals;
 import dev.highlander.app.internal.processes.ChildProcesses.Part;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;

@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.saved;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;

@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.saved;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.highlander.app.internal.server.PrivateFiles;
+import dev.highlander.app.cli.data.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

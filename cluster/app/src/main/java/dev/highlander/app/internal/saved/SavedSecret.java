@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.saved;
 
-import dev.highlander.app.internal.deploy.ConfigNamespaces;
+import dev.highlander.app.controller.config.ConfigNamespaces;
 import dev.highlander.workloads.base.api.KubernetesFence;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;

@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.saved;
 
-import dev.highlander.app.internal.deploy.WorkloadSet;
-import dev.highlander.app.internal.server.WorkloadChanges;
+import dev.highlander.app.cli.data.WorkloadChanges;
+import dev.highlander.app.controller.config.WorkloadSet;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import java.time.Instant;

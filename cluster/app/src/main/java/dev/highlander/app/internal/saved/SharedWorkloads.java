@@ -1,15 +1,15 @@
 package dev.highlander.app.internal.saved;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
-import dev.highlander.app.internal.deploy.ConfigNamespaces;
-import dev.highlander.app.internal.deploy.WorkloadSet;
-import dev.highlander.app.internal.deploy.WorkloadSupply;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.Periodic;
+import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.AcceptedConfig;
+import dev.highlander.app.cli.data.WorkloadChanges;
+import dev.highlander.app.controller.config.ConfigNamespaces;
+import dev.highlander.app.controller.config.WorkloadSet;
+import dev.highlander.app.controller.config.WorkloadSupply;
 import dev.highlander.app.internal.saved.ServerReports.Report;
-import dev.highlander.app.internal.server.AcceptedConfig;
-import dev.highlander.app.internal.server.WorkloadChanges;
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;

@@ -2,7 +2,7 @@ package dev.highlander.app.internal.servers;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.servers;
 
-import dev.highlander.app.Configuration;
+import dev.highlander.app.cli.Configuration;
 import dev.highlander.app.node.Runtimes;
 import dev.highlander.controlplane.node.files.FileTree;
 import io.fabric8.kubernetes.client.KubernetesClient;

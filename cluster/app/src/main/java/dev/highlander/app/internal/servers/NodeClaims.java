@@ -2,7 +2,7 @@ package dev.highlander.app.internal.servers;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.servers;
 
-import dev.highlander.app.lifecycle.Closing;
-import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.cli.Closing;
+import dev.highlander.app.cli.Periodic;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.pressure.Pressure;
 import dev.highlander.controlplane.node.pressure.Reserve;

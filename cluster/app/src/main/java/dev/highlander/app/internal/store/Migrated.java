@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.store.Change;

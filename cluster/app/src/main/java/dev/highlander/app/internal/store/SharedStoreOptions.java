@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.store;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.ownership.postgres.PostgresUrl;

@@ -1,7 +1,7 @@
 package dev.highlander.app.internal.store;
 
-import dev.highlander.app.Configuration;
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.internal.keys.ClusterKeys;
 import dev.highlander.app.internal.keys.KeyFolder;
 import dev.highlander.app.internal.servers.NodeName;

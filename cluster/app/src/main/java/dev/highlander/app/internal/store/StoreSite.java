@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.store;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.backup.Backup;
 import dev.highlander.controlplane.store.backup.Contents;

@@ -2,7 +2,7 @@ package dev.highlander.app.internal.store;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.app.internal.deploy.ConfigNamespaces;
+import dev.highlander.app.controller.config.ConfigNamespaces;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;

@@ -3,7 +3,7 @@ package dev.highlander.app.internal.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.connect.KubernetesClients;
 import dev.highlander.app.internal.keys.ComponentKubeconfig;
 import dev.highlander.app.internal.keys.Renewals;
 import dev.highlander.app.roles.Access;

@@ -2,7 +2,7 @@ package dev.highlander.app.internal.saved;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.app.ConfigOptions;
+import dev.highlander.app.cli.ConfigOptions;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;

@@ -3,7 +3,7 @@ package dev.highlander.app.internal.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,7 +3,7 @@ package dev.highlander.app.internal.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.highlander.app.UserError;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.internal.saved.ServerReports;
 import dev.highlander.app.up.EmbeddedClusterParts;
 import dev.highlander.console.model.ServerControl;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.internal.deploy.ConfigNamespaces;
+import dev.highlander.app.controller.config.ConfigNamespaces;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.store.Change;

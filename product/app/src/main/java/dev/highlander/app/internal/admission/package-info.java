@@ -1,5 +1,0 @@
-/** Serves admission webhooks, and keeps those of the guard's label reachable and trusted. What they decide is in {@code workloads.internal.guard.label}. */
-@NullMarked
-package dev.highlander.app.internal.admission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The failover drill, which needs only a kubeconfig. No API: anything here may change in any release. */
-@NullMarked
-package dev.highlander.app.internal.drill;
-
-import org.jspecify.annotations.NullMarked;

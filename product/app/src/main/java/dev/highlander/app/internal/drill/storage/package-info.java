@@ -1,8 +1,0 @@
-/**
- * The drill of a storage class: can a node that was cut off still write after its volume has moved? It needs no controller.
- * {@link dev.highlander.app.internal.drill.storage.StorageDrill} lists the steps. No API: anything here may change in any release.
- */
-@NullMarked
-package dev.highlander.app.internal.drill.storage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The command, the metrics and the wiring of notifications. No API: it may change in any release. */
-@NullMarked
-package dev.highlander.app.internal.notify;
-
-import org.jspecify.annotations.NullMarked;

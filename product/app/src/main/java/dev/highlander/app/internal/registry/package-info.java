@@ -1,5 +1,0 @@
-/** Reads the configuration of images from their registries. No API: anything here may change in any release. */
-@NullMarked
-package dev.highlander.app.internal.registry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Support for long-running commands: parallel start-up, ordered shutdown, signals, output and exit codes. */
-@NullMarked
-package dev.highlander.app.lifecycle;
-
-import org.jspecify.annotations.NullMarked;

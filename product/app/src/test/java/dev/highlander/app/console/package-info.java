@@ -1,4 +1,0 @@
-@NullMarked
-package dev.highlander.app.console;
-
-import org.jspecify.annotations.NullMarked;

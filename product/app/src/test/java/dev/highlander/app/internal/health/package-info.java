@@ -1,4 +1,0 @@
-@NullMarked
-package dev.highlander.app.internal.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.highlander.app.shards.picture;
-
-import org.jspecify.annotations.NullMarked;
