@@ -92,7 +92,8 @@ final class Installation {
     private void makePicocliCacheable(Path jars, Sbom sbom) throws IOException, InterruptedException {
         for (Path jar : Folders.files(home.resolve("lib"))) {
             if (jar.getFileName().toString().startsWith("picocli-")) {
-                runTool(jars, ProcessBuilder.Redirect.INHERIT, "dev.highlander.app.CacheableLibraries", jar.toString());
+                runTool(jars, ProcessBuilder.Redirect.INHERIT, "dev.highlander.server.CacheableLibraries",
+                        jar.toString());
                 sbom.recordChange(jar, "Its class files have stack maps and the version of Java 7.");
             }
         }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Main;
-import dev.highlander.app.up.RunningWorld;
+import dev.highlander.server.up.RunningWorld;
 import dev.highlander.testsupport.ProcessResult;
 import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.Context;

@@ -1,12 +1,12 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.manifest.StaticPod;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.SharedAgent;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

@@ -2,8 +2,8 @@ package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.plan.Refusal;
 import dev.highlander.controlplane.node.runtime.Attempt;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;

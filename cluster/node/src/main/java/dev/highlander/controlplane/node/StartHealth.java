@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
-import dev.highlander.reconcile.internal.StartProblem;
+import dev.highlander.host.StartProblem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

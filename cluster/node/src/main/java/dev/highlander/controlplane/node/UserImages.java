@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.highlander.controlplane.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.host.StartClaim;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.internal.StartClaim;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.Pod;

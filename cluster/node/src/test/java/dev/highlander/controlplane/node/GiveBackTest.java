@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.runtime.PodUid;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
-import dev.highlander.reconcile.internal.StartProblem;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
+import dev.highlander.host.StartProblem;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;

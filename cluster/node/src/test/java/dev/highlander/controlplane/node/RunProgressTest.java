@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -3,10 +3,10 @@ package dev.highlander.controlplane.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;

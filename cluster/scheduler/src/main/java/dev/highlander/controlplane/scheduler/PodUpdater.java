@@ -5,10 +5,10 @@ import static dev.highlander.reconcile.ApiRequests.NOT_FOUND;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.scheduler.model.PodFacts;
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -7,8 +7,8 @@ import static dev.highlander.controlplane.scheduler.World.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.scheduler.model.PodFacts;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;

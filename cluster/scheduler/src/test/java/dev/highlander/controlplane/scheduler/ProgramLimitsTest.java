@@ -2,8 +2,8 @@ package dev.highlander.controlplane.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.ProgramLimits;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.ProgramLimits;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;

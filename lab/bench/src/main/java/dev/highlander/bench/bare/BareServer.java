@@ -1,8 +1,8 @@
 package dev.highlander.bench.bare;
 
-import dev.highlander.controlplane.apiserver.http.Tls;
-import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
-import dev.highlander.controlplane.apiserver.http.pki.Kubeconfig;
+import dev.highlander.pki.ClusterPki;
+import dev.highlander.pki.Kubeconfig;
+import dev.highlander.pki.Tls;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

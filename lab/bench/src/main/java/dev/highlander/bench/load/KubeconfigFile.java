@@ -1,7 +1,7 @@
 package dev.highlander.bench.load;
 
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;

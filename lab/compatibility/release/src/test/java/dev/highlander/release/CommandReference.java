@@ -3,9 +3,9 @@ package dev.highlander.release;
 import static java.util.Objects.requireNonNull;
 
 import dev.highlander.app.Main;
-import dev.highlander.app.bench.BenchCommand;
 import dev.highlander.image.DistCommand;
 import dev.highlander.image.ImageCommand;
+import dev.highlander.lab.BenchCommand;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.Collection;

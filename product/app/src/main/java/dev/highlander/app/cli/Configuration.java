@@ -1,6 +1,6 @@
 package dev.highlander.app.cli;
 
-import dev.highlander.controlplane.apiserver.http.pki.internal.HostName;
+import dev.highlander.pki.HostName;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;

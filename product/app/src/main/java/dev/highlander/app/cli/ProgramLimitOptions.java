@@ -1,7 +1,7 @@
 package dev.highlander.app.cli;
 
-import dev.highlander.reconcile.internal.ProgramCount;
-import dev.highlander.reconcile.internal.ProgramLimits;
+import dev.highlander.host.ProgramCount;
+import dev.highlander.host.ProgramLimits;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.Workload;

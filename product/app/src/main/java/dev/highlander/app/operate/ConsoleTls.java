@@ -1,8 +1,8 @@
 package dev.highlander.app.operate;
 
 import dev.highlander.app.cli.UserError;
-import dev.highlander.controlplane.apiserver.http.OwnKey;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.pki.OwnKey;
+import dev.highlander.pki.Pem;
 import dev.highlander.tls.PemCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

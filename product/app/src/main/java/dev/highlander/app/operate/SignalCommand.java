@@ -2,7 +2,7 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.UserError;
-import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.host.HostSignal;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.LinkedHashMap;

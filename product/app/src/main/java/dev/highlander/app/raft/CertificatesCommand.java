@@ -1,9 +1,9 @@
 package dev.highlander.app.raft;
 
 import dev.highlander.app.cli.UserError;
-import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.pki.ClusterPki;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
 import java.io.PrintWriter;
 import java.net.Inet6Address;
 import java.net.InetAddress;

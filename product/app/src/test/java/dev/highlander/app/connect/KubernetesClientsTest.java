@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.pki.Pem;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.connection.Kubeconfigs;
 import dev.highlander.reconcile.informer.Informer;

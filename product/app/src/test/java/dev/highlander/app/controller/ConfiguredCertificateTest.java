@@ -2,7 +2,7 @@ package dev.highlander.app.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.pki.ClusterPki;
 import dev.highlander.testkit.ManualTime;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.app.cli.UserError;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.ownership.raft.tls.NodeTls;
 import dev.highlander.ownership.raft.tls.TlsFiles;
+import dev.highlander.pki.Pem;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.io.PrintWriter;

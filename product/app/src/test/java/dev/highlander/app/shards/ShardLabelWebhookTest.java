@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.app.controller.admission.WebhookServer;
-import dev.highlander.controlplane.apiserver.http.OwnKey;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.OwnKey;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;

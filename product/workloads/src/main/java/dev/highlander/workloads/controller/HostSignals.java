@@ -1,7 +1,7 @@
 package dev.highlander.workloads.controller;
 
+import dev.highlander.host.HostSignal;
 import dev.highlander.reconcile.ApiRequests;
-import dev.highlander.reconcile.internal.HostSignal;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.api.OrderRefusedException;
 import dev.highlander.workloads.base.runs.PodFacts;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.controller;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Condition;

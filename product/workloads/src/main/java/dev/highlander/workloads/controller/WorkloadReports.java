@@ -2,7 +2,7 @@ package dev.highlander.workloads.controller;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.host.PodNotice;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.host;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.base.objects.Timestamps;

@@ -1,9 +1,9 @@
 package dev.highlander.workloads.host;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
-import dev.highlander.reconcile.internal.StartProblem;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
+import dev.highlander.host.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;

@@ -2,7 +2,7 @@ package dev.highlander.workloads.process;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.host.PodNotice;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Phase;

@@ -3,10 +3,10 @@ package dev.highlander.workloads.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.HostSignal;
+import dev.highlander.host.PodNotice;
 import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.HostSignal;
-import dev.highlander.reconcile.internal.PodNotice;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadReader;

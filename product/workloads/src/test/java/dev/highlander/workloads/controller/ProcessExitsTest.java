@@ -2,7 +2,7 @@ package dev.highlander.workloads.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;

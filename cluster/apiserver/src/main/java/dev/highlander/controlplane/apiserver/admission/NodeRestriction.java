@@ -5,16 +5,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Subresource;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.SigningRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /**
  * Kubernetes' {@code NodeRestriction} admission plugin, extended to our node's volumes and DNS Service. It limits what
  * a node writes, whichever role allows the request. {@link NodeAuthorizer} decides which requests it may make at all.

@@ -1,8 +1,6 @@
 package dev.highlander.controlplane.apiserver.aggregation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
@@ -12,6 +10,8 @@ import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
 import dev.highlander.controlplane.apiserver.objects.WriteRequest;
 import dev.highlander.controlplane.apiserver.request.WriteOptions;
 import dev.highlander.controlplane.apiserver.status.StatusException;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.Pem;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@ package dev.highlander.controlplane.apiserver.aggregation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.apiserver.http.Exchange;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
@@ -16,6 +15,7 @@ import dev.highlander.controlplane.apiserver.remote.ServiceResolver;
 import dev.highlander.controlplane.apiserver.remote.ServiceResolver.Address;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.store.Store;
+import dev.highlander.pki.Credential;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;

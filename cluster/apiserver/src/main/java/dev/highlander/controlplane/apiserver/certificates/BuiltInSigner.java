@@ -3,7 +3,7 @@ package dev.highlander.controlplane.apiserver.certificates;
 import dev.highlander.controlplane.apiserver.access.GroupAuthorizer;
 import dev.highlander.controlplane.apiserver.aggregation.FrontProxy;
 import dev.highlander.controlplane.apiserver.identity.User;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
+import dev.highlander.pki.SigningRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -1,14 +1,9 @@
 package dev.highlander.controlplane.apiserver.certificates;
 
-import dev.highlander.controlplane.apiserver.internal.renewal.NodeRenewalSigner;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.identity.User;
+import dev.highlander.controlplane.apiserver.internal.renewal.NodeRenewalSigner;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
@@ -22,6 +17,10 @@ import dev.highlander.controlplane.apiserver.status.StatusException;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Store;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.SigningRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

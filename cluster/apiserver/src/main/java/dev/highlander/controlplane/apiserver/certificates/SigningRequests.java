@@ -8,11 +8,11 @@ import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
 import dev.highlander.controlplane.apiserver.admission.AdmissionStep;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.kinds.Subresource;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.SigningRequest;
 
 /**
  * Admission for CertificateSigningRequests. It records the requesting user, keeps the spec immutable, requires the

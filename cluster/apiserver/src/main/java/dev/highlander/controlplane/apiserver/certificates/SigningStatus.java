@@ -2,18 +2,19 @@ package dev.highlander.controlplane.apiserver.certificates;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
 import dev.highlander.controlplane.apiserver.json.Metadata;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+
 /** The rules for a CSR's status: only {@code approval} decides, and a decision, failure or certificate is final. */
 final class SigningStatus {
     private static final List<String> DECISIONS = List.of("Approved", "Denied");

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.http;
 
+import dev.highlander.pki.Tls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;

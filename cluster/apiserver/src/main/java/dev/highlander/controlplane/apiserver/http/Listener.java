@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.apiserver.http;
 
+import dev.highlander.pki.OwnKey;
+import dev.highlander.pki.Tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;

@@ -2,8 +2,8 @@ package dev.highlander.controlplane.apiserver.proxy;
 
 import dev.highlander.controlplane.apiserver.http.BodyTooLargeException;
 import dev.highlander.controlplane.apiserver.http.Exchange;
-import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.pki.ClientContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

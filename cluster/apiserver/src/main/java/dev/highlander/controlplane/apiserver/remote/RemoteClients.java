@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.apiserver.remote;
 
-import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.pki.ClientContext;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

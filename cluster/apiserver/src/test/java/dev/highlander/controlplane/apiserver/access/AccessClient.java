@@ -1,15 +1,18 @@
 package dev.highlander.controlplane.apiserver.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.ClientContext;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.SigningRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -24,9 +27,7 @@ import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+
 /** Sends requests in the notation of {@code access/requests.txt} to an API server over HTTPS. */
 final class AccessClient implements AutoCloseable {
     private static final Pattern MACRO = Pattern.compile("\\$([A-Z]+)(?:\\((.*?)\\))?");

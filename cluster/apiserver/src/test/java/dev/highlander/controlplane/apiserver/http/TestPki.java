@@ -1,9 +1,10 @@
 package dev.highlander.controlplane.apiserver.http;
 
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.ClientContext;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.Tls;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.controllers.job;
 
 import dev.highlander.controlplane.controllers.owned.PodStates;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.StartClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Set;
 

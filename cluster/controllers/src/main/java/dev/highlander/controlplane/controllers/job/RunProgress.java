@@ -3,9 +3,9 @@ package dev.highlander.controlplane.controllers.job;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.controlplane.controllers.owned.Counts;
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
-import dev.highlander.reconcile.internal.HostProgram;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;

@@ -3,12 +3,12 @@ package dev.highlander.controlplane.controllers.owned;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
+import dev.highlander.host.HostProgram;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Expectations;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.Rejections;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;

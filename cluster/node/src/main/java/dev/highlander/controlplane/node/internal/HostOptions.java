@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.internal;
 
-import dev.highlander.reconcile.internal.ProgramLimits;
+import dev.highlander.host.ProgramLimits;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;

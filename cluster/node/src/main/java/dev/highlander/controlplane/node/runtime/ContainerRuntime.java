@@ -2,8 +2,8 @@ package dev.highlander.controlplane.node.runtime;
 
 import dev.highlander.controlplane.node.internal.LogArchive;
 import dev.highlander.controlplane.node.logs.LogOptions;
-import dev.highlander.reconcile.internal.HostSignal;
-import dev.highlander.reconcile.internal.ProgramLimits;
+import dev.highlander.host.HostSignal;
+import dev.highlander.host.ProgramLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.runtime;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.controlplane.node.PodLogs;
 import dev.highlander.controlplane.node.logs.LogWriter;
 import dev.highlander.controlplane.node.logs.internal.LogArchiveReader;
-import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.host.ArchivedLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

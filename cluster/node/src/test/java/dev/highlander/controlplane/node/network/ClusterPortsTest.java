@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.node.internal.ClusterPorts;
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.SystemTime;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.api.model.Pod;

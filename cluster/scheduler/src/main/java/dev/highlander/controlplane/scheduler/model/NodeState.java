@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.scheduler.model;
 
-import dev.highlander.reconcile.internal.PodSlots;
-import dev.highlander.reconcile.internal.ProgramCount;
+import dev.highlander.host.PodSlots;
+import dev.highlander.host.ProgramCount;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

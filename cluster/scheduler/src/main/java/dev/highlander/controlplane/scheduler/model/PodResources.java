@@ -2,7 +2,7 @@ package dev.highlander.controlplane.scheduler.model;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.highlander.controlplane.scheduler.model.Cluster;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.Resources;
-import dev.highlander.reconcile.internal.ProgramCount;
+import dev.highlander.host.ProgramCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.highlander.bench.raft.node;
 
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.highlander.app.controller.admission;
 
-import dev.highlander.controlplane.apiserver.http.OwnKey;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.OwnKey;
 import dev.highlander.tls.ReloadingTls;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package dev.highlander.app.controller.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.Pem;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.tls.PemCertificates;

@@ -3,9 +3,9 @@ package dev.highlander.app.controller.admission;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.apiserver.http.OwnKey;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
+import dev.highlander.pki.OwnKey;
 import dev.highlander.tls.PemCertificates;
 import java.io.IOException;
 import java.net.InetAddress;

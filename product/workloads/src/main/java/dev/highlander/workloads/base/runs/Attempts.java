@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.SharedAgent;
-import dev.highlander.reconcile.internal.StartClaim;
-import dev.highlander.reconcile.internal.StartFailure;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.SharedAgent;
+import dev.highlander.host.StartClaim;
+import dev.highlander.host.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;

@@ -1,7 +1,7 @@
 package dev.highlander.workloads.base.runs;
 
-import dev.highlander.reconcile.internal.ArchivedLog;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.ArchivedLog;
+import dev.highlander.host.HostProgram;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;

@@ -2,7 +2,7 @@ package dev.highlander.workloads.base.runs;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.StartFailure;
+import dev.highlander.host.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.base.objects.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;

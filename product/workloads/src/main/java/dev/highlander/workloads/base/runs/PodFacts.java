@@ -1,9 +1,9 @@
 package dev.highlander.workloads.base.runs;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.ProgramLimits;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.ProgramLimits;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.base.objects.MarkedObject;

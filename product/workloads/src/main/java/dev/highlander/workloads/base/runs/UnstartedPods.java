@@ -1,7 +1,7 @@
 package dev.highlander.workloads.base.runs;
 
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;

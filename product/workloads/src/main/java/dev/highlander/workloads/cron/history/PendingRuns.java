@@ -1,7 +1,7 @@
 package dev.highlander.workloads.cron.history;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.base.api.LogTail;

@@ -2,7 +2,7 @@ package dev.highlander.workloads.cron.rules;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.base.objects.Timestamps;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.host.HostProgram;
 import dev.highlander.reconcile.internal.Deadlines;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.Backlog.Started;

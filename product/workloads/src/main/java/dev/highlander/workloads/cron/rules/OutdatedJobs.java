@@ -1,7 +1,7 @@
 package dev.highlander.workloads.cron.rules;
 
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.workloads.base.objects.Marks;

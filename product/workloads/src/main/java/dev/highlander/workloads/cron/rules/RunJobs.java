@@ -1,7 +1,7 @@
 package dev.highlander.workloads.cron.rules;
 
-import dev.highlander.reconcile.internal.ArchivedLog;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.ArchivedLog;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.workloads.base.objects.Authors;
 import dev.highlander.workloads.base.runs.DelayedRetries;

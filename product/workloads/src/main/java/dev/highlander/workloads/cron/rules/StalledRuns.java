@@ -1,7 +1,7 @@
 package dev.highlander.workloads.cron.rules;
 
 import dev.highlander.cron.WallClockSchedule;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.base.objects.Timestamps;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.base.api.EventRecorder;

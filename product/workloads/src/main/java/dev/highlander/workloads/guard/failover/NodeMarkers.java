@@ -1,6 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Marks;
 import dev.highlander.workloads.base.objects.PodTemplates;

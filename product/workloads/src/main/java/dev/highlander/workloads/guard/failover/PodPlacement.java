@@ -1,6 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.objects.SchedulingGate;
 import dev.highlander.workloads.guard.lease.GuardCache;

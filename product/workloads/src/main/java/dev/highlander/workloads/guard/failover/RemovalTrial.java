@@ -2,8 +2,8 @@ package dev.highlander.workloads.guard.failover;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.WorkloadMemory;

@@ -4,7 +4,7 @@ import dev.highlander.guard.internal.witness.Takeover;
 import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.Pod;

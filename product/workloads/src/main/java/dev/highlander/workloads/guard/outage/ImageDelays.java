@@ -1,6 +1,6 @@
 package dev.highlander.workloads.guard.outage;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.workloads.base.objects.PodContainers;
 import dev.highlander.workloads.guard.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.guard.outage.OutagePart.Delay;

@@ -2,9 +2,9 @@ package dev.highlander.workloads.guard.placement;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.PodSlots;
-import dev.highlander.reconcile.internal.ProgramCount;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.PodSlots;
+import dev.highlander.host.ProgramCount;
+import dev.highlander.host.SharedAgent;
 import dev.highlander.reconcile.select.LabelQuery;
 import dev.highlander.workloads.base.objects.PodContainers;
 import dev.highlander.workloads.base.runs.PodFacts;

@@ -1,7 +1,7 @@
 package dev.highlander.workloads.guard.placement;
 
-import dev.highlander.reconcile.internal.PodSlots;
-import dev.highlander.reconcile.internal.ProgramCount;
+import dev.highlander.host.PodSlots;
+import dev.highlander.host.ProgramCount;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.highlander.workloads.pipeline.cache;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
-import dev.highlander.reconcile.internal.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;

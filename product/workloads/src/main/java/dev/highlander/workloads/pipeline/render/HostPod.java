@@ -1,7 +1,7 @@
 package dev.highlander.workloads.pipeline.render;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.HostSignal;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PodTemplate;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.pipeline.render;
 
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.base.objects.PodTemplates;

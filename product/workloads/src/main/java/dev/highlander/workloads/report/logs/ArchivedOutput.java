@@ -3,7 +3,7 @@ package dev.highlander.workloads.report.logs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.host.ArchivedLog;
 import dev.highlander.workloads.base.api.OrderRefusedException;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

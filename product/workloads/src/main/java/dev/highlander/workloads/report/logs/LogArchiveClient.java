@@ -3,7 +3,7 @@ package dev.highlander.workloads.report.logs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.host.ArchivedLog;
 import dev.highlander.resources.WorkloadKey;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.HttpClient;

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.report.logs;
 
-import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.host.ArchivedLog;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;

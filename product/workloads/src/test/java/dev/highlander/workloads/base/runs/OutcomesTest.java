@@ -2,8 +2,8 @@ package dev.highlander.workloads.base.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.StartFailure;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;

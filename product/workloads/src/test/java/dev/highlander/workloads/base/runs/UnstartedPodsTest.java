@@ -2,8 +2,8 @@ package dev.highlander.workloads.base.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.PodNotice;
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.PodNotice;
+import dev.highlander.host.StartClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Optional;

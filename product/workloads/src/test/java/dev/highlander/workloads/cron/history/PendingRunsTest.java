@@ -2,7 +2,7 @@ package dev.highlander.workloads.cron.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.testkit.ManualTime;

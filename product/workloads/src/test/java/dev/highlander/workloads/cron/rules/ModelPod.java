@@ -2,7 +2,7 @@ package dev.highlander.workloads.cron.rules;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.reconcile.internal.PodNotice;
+import dev.highlander.host.PodNotice;
 import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;

@@ -2,7 +2,7 @@ package dev.highlander.workloads.cron.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.StartClaim;
+import dev.highlander.host.StartClaim;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;

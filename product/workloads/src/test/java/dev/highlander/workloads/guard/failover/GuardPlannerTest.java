@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.guard.internal.witness.Takeover.Obstacle;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.base.objects.Pause;

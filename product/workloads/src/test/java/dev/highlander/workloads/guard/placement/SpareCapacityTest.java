@@ -2,8 +2,8 @@ package dev.highlander.workloads.guard.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.ProgramLimits;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.ProgramLimits;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -3,8 +3,8 @@ package dev.highlander.workloads.report.notify;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Credential;
 import dev.highlander.resources.config.NotificationConfig.Encryption;
 import dev.highlander.resources.config.NotificationConfig.Mail;
 import jakarta.mail.Header;

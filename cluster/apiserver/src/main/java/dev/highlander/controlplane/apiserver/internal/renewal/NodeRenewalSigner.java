@@ -2,15 +2,16 @@ package dev.highlander.controlplane.apiserver.internal.renewal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
-import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
-import dev.highlander.controlplane.apiserver.http.pki.Pem;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.identity.Authenticator;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.status.StatusException;
+import dev.highlander.pki.CertificateAuthority;
+import dev.highlander.pki.Pem;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.SigningRequest;
 import java.security.cert.X509Certificate;
 import java.util.List;
+
 /**
  * The signer that renews a node's certificate. Kubernetes' signers do not fit, because our node has one certificate as
  * client and server.

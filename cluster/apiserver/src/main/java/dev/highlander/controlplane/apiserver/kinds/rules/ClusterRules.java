@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.apiserver.kinds.rules;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.pki.PkiException;
-import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.NameFormats;
 import dev.highlander.controlplane.apiserver.schema.Problems;
+import dev.highlander.pki.PkiException;
+import dev.highlander.pki.SigningRequest;
 import java.util.List;
 
 /** Validates PriorityClasses, RuntimeClasses, APIServices and CertificateSigningRequests. */

@@ -8,7 +8,7 @@ import dev.highlander.controlplane.node.internal.LogFiles;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogStream;
-import dev.highlander.reconcile.internal.ArchivedLog;
+import dev.highlander.host.ArchivedLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

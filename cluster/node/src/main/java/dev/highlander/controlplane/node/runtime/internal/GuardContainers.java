@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.runtime.internal;
 
 import dev.highlander.controlplane.node.runtime.Launch;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.Lack;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.SharedAgent;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.host.HostSignal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.HostSignal;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.HostSignal;
+import dev.highlander.host.SharedAgent;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.reconcile.internal.HostSignal;
+import dev.highlander.host.HostSignal;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;

@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.HostSignal;
-import dev.highlander.reconcile.internal.StartFailure;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.HostSignal;
+import dev.highlander.host.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

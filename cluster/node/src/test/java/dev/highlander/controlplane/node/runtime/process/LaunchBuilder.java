@@ -10,7 +10,7 @@ import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.Sharing;
-import dev.highlander.reconcile.internal.HostProgram;
+import dev.highlander.host.HostProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

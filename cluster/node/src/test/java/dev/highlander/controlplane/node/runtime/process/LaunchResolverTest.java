@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
-import dev.highlander.reconcile.internal.HostProgram;
-import dev.highlander.reconcile.internal.SharedAgent;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.SharedAgent;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

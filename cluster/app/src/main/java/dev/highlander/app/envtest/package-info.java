@@ -1,5 +1,0 @@
-/** Stand-ins for the {@code kube-apiserver} and {@code etcd} that controller-runtime's envtest starts. */
-@NullMarked
-package dev.highlander.app.envtest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * The child processes of {@code up --controllers N} and {@code up --nodes N}: their command lines, restarts and logs.
- *
- * <p>No API: anything here may change in any release.
- */
-@NullMarked
-package dev.highlander.app.internal.processes;
-
-import org.jspecify.annotations.NullMarked;

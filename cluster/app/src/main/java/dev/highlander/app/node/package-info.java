@@ -1,5 +1,0 @@
-/** Connects the API server to its nodes, and opens their runtimes. */
-@NullMarked
-package dev.highlander.app.node;
-
-import org.jspecify.annotations.NullMarked;

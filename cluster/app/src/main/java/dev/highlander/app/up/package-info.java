@@ -1,9 +1,0 @@
-/**
- * {@code highlander up}: a whole cluster and the singleton controller in one JVM.
- *
- * <p>Components start in dependency order, from the store to the console, and close in reverse.
- */
-@NullMarked
-package dev.highlander.app.up;
-
-import org.jspecify.annotations.NullMarked;

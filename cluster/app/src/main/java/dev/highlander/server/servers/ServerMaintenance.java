@@ -1,0 +1,234 @@
+package dev.highlander.server.servers;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.console.model.RefusedException;
+import dev.highlander.console.model.ServerControl;
+import dev.highlander.guard.internal.witness.UdpNetwork;
+import dev.highlander.host.StartProblem;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.server.saved.ServerReports;
+import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.base.objects.MarkedObject;
+import dev.highlander.workloads.base.runs.PodFacts;
+import dev.highlander.workloads.cron.rules.Run;
+import dev.highlander.workloads.guard.placement.NodeFit;
+import dev.highlander.workloads.guard.placement.SpareCapacity;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.NodeStatus;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out {@code highlander servers} on Nodes and pods. A drain cordons the Node, and deletes its workers' pods with their grace period, so each
+ * replacement waits for its predecessor as after a restart. It keeps no state, and works on any server.
+ *
+ * @param self this server's node
+ * @param paused whether a workload is paused, in which case its pod would not be replaced
+ */
+public record ServerMaintenance(KubernetesClient client, String self, ClockOffsets clocks,
+        Predicate<WorkloadKey> paused) implements ServerControl {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerMaintenance.class);
+    private static final int MAX_ATTEMPTS = 5;
+
+    @Override
+    public List<Server> list() {
+        return call(() -> {
+            List<Node> nodes = client.nodes().list().getItems();
+            Map<String, List<Pod>> pods = new HashMap<>();
+            for (Node node : nodes) {
+                pods.put(node.getMetadata().getName(), activePods(node.getMetadata().getName()));
+            }
+            return nodes.stream().map(node -> server(node, nodes, pods)).sorted(Comparator.comparing(Server::name))
+                    .toList();
+        });
+    }
+
+    @Override
+    public List<String> stopBlockers() {
+        return call(new StopCheck(client, PeerServers::connects, new UdpNetwork())::blockers);
+    }
+
+    @Override
+    public String drain(String name) {
+        return call(() -> {
+            setUnschedulable(name, true);
+            List<Node> nodes = client.nodes().list().getItems();
+            for (Pod pod : activePods(name)) {
+                if (!pod.isMarkedForDeletion() && runName(pod).isEmpty() && whyItStays(pod, nodes).isEmpty()) {
+                    // Its replacement may have the same name.
+                    client.resource(pod).lockResourceVersion(pod.getMetadata().getResourceVersion()).delete();
+                }
+            }
+            return "server " + name + " starts no more programs until `highlander servers resume " + name + "`";
+        });
+    }
+
+    @Override
+    public String resume(String name) {
+        return call(() -> {
+            setUnschedulable(name, false);
+            return "server " + name + " may start programs again; those that have moved stay where they are";
+        });
+    }
+
+    @Override
+    public String remove(String name, boolean confirmedOff) {
+        return call(() -> {
+            Node node = client.nodes().withName(name).require();
+            if (name.equals(self) || readyStatus(node).equals("True")) {
+                throw new RefusedException("server " + name
+                        + " is running, or was less than a minute ago. Drain it, run"
+                        + " `systemctl disable --now highlander-up` on it, and then remove it from another server");
+            }
+            if (!confirmedOff && !(isUnschedulable(node) && activePods(name).isEmpty())) {
+                throw new RefusedException("server " + name
+                        + " may still be on and running its programs, for example behind a broken network."
+                        + " Removing it starts them on other servers, so those without `failover` could run twice at once."
+                        + " Make sure that it is off, and then add --confirm-off");
+            }
+            UnclaimedRuns.takeBack(client, node, activePods(name));
+            // Fails if the server has reported in the meantime.
+            client.resource(node).lockResourceVersion(node.getMetadata().getResourceVersion()).delete();
+            LOG.info("server removed name={}", name);
+            return "server " + name
+                    + " is removed; a program that may run only there waits until you change its `server`"
+                    + (ServerReports.leavesOnlyOutdated(node, client.nodes().list().getItems())
+                            ? ". Warning: no remaining server has the files of the saved workloads. Deploy them again, or the outdated files win at the next start"
+                            : "");
+        });
+    }
+
+    @Override
+    public String removeAndForceFailover(String name) {
+        // Read first, so that an epoch which the server begins after its removal is never forced.
+        ServerLeases leases = call(() -> ServerLeases.read(client, name));
+        if (call(() -> client.nodes().withName(name).get() != null)) {
+            return remove(name, true) + ". " + leases.force();
+        }
+        if (leases.isEmpty()) {
+            throw new RefusedException("no server is called " + name
+                    + ", and no lease is held by a removed one of that name; `highlander servers` lists the servers");
+        }
+        return "server " + name + " was removed before. " + leases.force();
+    }
+
+    private Server server(Node node, List<Node> nodes, Map<String, List<Pod>> pods) {
+        String name = node.getMetadata().getName();
+        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, nodes)).toList();
+        Optional<Long> offset = name.equals(self) ? Optional.of(0L) : clocks.of(name).map(Duration::toMillis);
+        return new Server(name, name.equals(self), state(node, programs), isUnschedulable(node), version(node), offset,
+                programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "",
+                SpareCapacity.shortage(name, nodes, pods));
+    }
+
+    private static State state(Node node, List<Program> programs) {
+        String ready = readyStatus(node);
+        if (!ready.equals("True")) {
+            return ready.equals("False") ? State.Stopped : State.Unreachable;
+        }
+        if (!isUnschedulable(node)) {
+            return State.Ready;
+        }
+        return programs.stream().anyMatch(program -> program.staysBecause().isEmpty()) ? State.Draining : State.Drained;
+    }
+
+    private Program program(Pod pod, List<Node> nodes) {
+        String run = runName(pod);
+        boolean stopping = pod.isMarkedForDeletion();
+        return new Program(pod.getMetadata().getNamespace(), programName(pod), run, stopping,
+                run.isEmpty() && !stopping ? whyItStays(pod, nodes) : "");
+    }
+
+    static String programName(Pod pod) {
+        return new MarkedObject(pod).workload().map(WorkloadKey::name).orElse(pod.getMetadata().getName());
+    }
+
+    /** Empty if the worker would start on another server. */
+    private String whyItStays(Pod pod, List<Node> nodes) {
+        WorkloadKey workload = new MarkedObject(pod).workload().orElse(null);
+        if (workload == null && pod.getMetadata().getOwnerReferences().isEmpty()) {
+            return "nothing would start it again";
+        }
+        if (workload != null && paused.test(workload)) {
+            return "it is paused";
+        }
+        if (pod.getSpec().getVolumes().stream().anyMatch(volume -> volume.getPersistentVolumeClaim() != null)) {
+            return "its volume is on this server";
+        }
+        return NodeFit.othersAccepting(pod, nodes).isEmpty() ? "no other server may run it" : "";
+    }
+
+    /** Empty for a worker. A run that is retried has several Jobs, but one name. */
+    private String runName(Pod pod) {
+        for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
+            if ("Job".equals(owner.getKind())) {
+                Job job = client.resources(Job.class).inNamespace(pod.getMetadata().getNamespace())
+                        .withName(owner.getName()).get();
+                return job == null ? owner.getName() : new Run(job).recorded().name();
+            }
+        }
+        return "";
+    }
+
+    private List<Pod> activePods(String node) {
+        return client.pods().inAnyNamespace().withField("spec.nodeName", node).list().getItems().stream()
+                .filter(pod -> !new PodFacts(pod).ended()).toList();
+    }
+
+    private void setUnschedulable(String name, boolean unschedulable) {
+        client.nodes().withName(name).patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"spec\":{\"unschedulable\":" + unschedulable + "}}");
+    }
+
+    private static boolean isUnschedulable(Node node) {
+        return node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
+    }
+
+    static String readyStatus(Node node) {
+        for (NodeCondition condition : requireNonNullElse(node.getStatus(), new NodeStatus()).getConditions()) {
+            if (condition.getType().equals("Ready")) {
+                return condition.getStatus();
+            }
+        }
+        return "Unknown";
+    }
+
+    /** The end of {@code Nodes.VERSION}. */
+    private static String version(Node node) {
+        if (node.getStatus() == null || node.getStatus().getNodeInfo() == null) {
+            return "";
+        }
+        return requireNonNullElse(node.getStatus().getNodeInfo().getKubeletVersion(), "")
+                .replaceFirst(".*\\+highlander-", "");
+    }
+
+    /** Repeats an operation whose objects have changed since it read them. */
+    private static <T> T call(Supplier<T> operation) {
+        for (int attempt = 1;; attempt++) {
+            try {
+                return operation.get();
+            } catch (KubernetesClientException e) {
+                if (!ApiErrors.isConflict(e) || attempt == MAX_ATTEMPTS) {
+                    throw new RefusedException("cannot read or change the servers: " + ApiErrors.message(e));
+                }
+            }
+        }
+    }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.highlander.app.envtest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * {@code highlander bench}: the commands for benchmarks, simulations and fault injection. They print tables or JSON,
- * and their exit code reports whether a guarantee was violated.
- */
-@NullMarked
-package dev.highlander.app.bench;
-
-import org.jspecify.annotations.NullMarked;
