@@ -63,7 +63,7 @@ public final class Configuration {
     }
 
     /** A line for each problem, under a heading if there are several. */
-    static UserError error(String subject, List<Problem> problems) {
+    public static UserError error(String subject, List<Problem> problems) {
         return new UserError(problems.stream().map(Problem::toString).collect(Collectors.joining("\n  ",
                 problems.size() == 1 ? "" : subject + " has " + problems.size() + " problems:\n  ", "")));
     }

@@ -27,7 +27,7 @@ public final class OutputOptions {
 
     @Option(names = {"-o",
         "--output"}, paramLabel = "FORM", defaultValue = "table", description = "table, wide, json, yaml or name. Default: table.")
-    Form form = Form.table;
+    public Form form = Form.table;
 
     /** The selected format. */
     public Form form() {
@@ -46,7 +46,7 @@ public final class OutputOptions {
         return true;
     }
 
-    static String yaml(JsonNode document) {
+    public static String yaml(JsonNode document) {
         return new KubernetesSerialization().asYaml(JSON.convertValue(document, Object.class));
     }
 

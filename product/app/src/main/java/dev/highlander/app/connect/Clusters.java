@@ -53,7 +53,7 @@ public final class Clusters {
         return connect(cluster, context, ElectorConfig.DEFAULT_TTL);
     }
 
-    static KubernetesClient connect(HighlanderConfig.Cluster cluster, Optional<String> context, Duration lease) {
+    public static KubernetesClient connect(HighlanderConfig.Cluster cluster, Optional<String> context, Duration lease) {
         KubernetesClient client = connect(cluster.kubeconfig(), context, lease);
         // The Go controller picks the kubeconfig's cluster by this name.
         Config config = client.getConfiguration();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for connecting to an API server. */
-final class ConnectionOptions {
+public final class ConnectionOptions {
     /** Disables client-side limits, and leaves rate limiting to the API server. */
     private static final int UNLIMITED = 1_000_000;
     private static final int REQUEST_MILLIS = 70_000;
@@ -24,14 +24,14 @@ final class ConnectionOptions {
 
     @Option(names = "--kubeconfig", paramLabel = "FILE", description = "Path to this component's kubeconfig file (see highlander kubeconfig). Default: the pod's service account; a node always needs a file.")
     @Nullable
-    Path kubeconfig;
+    public Path kubeconfig;
 
     @Option(names = "--context", paramLabel = "NAME", description = "The kubeconfig's context. Default: the current one.")
     @Nullable
     String context;
 
     /** The client configuration from the kubeconfig, or else from the pod's service account. */
-    Config config() {
+    public Config config() {
         return new ConfigBuilder(read())
                 .withRequestRetryBackoffLimit(0).withRequestTimeout(REQUEST_MILLIS)
                 .withMaxConcurrentRequests(UNLIMITED).withMaxConcurrentRequestsPerHost(UNLIMITED).build();
@@ -57,7 +57,7 @@ final class ConnectionOptions {
     }
 
     /** A client that is known to reach the API server; the caller closes it. */
-    static KubernetesClient connect(Config config) {
+    public static KubernetesClient connect(Config config) {
         KubernetesClient client = KubernetesClients.open(config);
         while (true) {
             try {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
  */
 public final class PartOptions {
     @Mixin
-    ConnectionOptions connection = new ConnectionOptions();
+    public ConnectionOptions connection = new ConnectionOptions();
 
     @Option(names = "--id", paramLabel = "ID", description = "This process's identity in the leader election. Default: the host name and the process id.")
     @Nullable
@@ -47,7 +47,7 @@ public final class PartOptions {
     }
 
     /** This process's identity in the election. */
-    String name() {
+    public String name() {
         return id != null ? id : Configuration.hostName() + "-" + ProcessHandle.current().pid();
     }
 
@@ -72,7 +72,7 @@ public final class PartOptions {
     }
 
     /** The same, with the election in a Redis if one is given. */
-    int run(String lease, Optional<RedisLeaseStoreConfig> redis, Output output, Part part)
+    public int run(String lease, Optional<RedisLeaseStoreConfig> redis, Output output, Part part)
             throws IOException, InterruptedException {
         String name = name();
         Config config = connection.config();

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Included files are accepted or refused together with it. A change that removes one of their workloads waits for {@link #reload}, because that
  * workload may be on its way to another file. Thread-safe.
  */
-final class ConfigurationWatch implements AutoCloseable {
+public final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
@@ -58,7 +58,7 @@ final class ConfigurationWatch implements AutoCloseable {
      * @param locate finds a file that has appeared; asked only while none is followed
      * @param load reads the configuration again; throws {@link UserError} if it can't be used
      */
-    record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
+    public record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
 
     private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<LoadedConfig> apply,
             Consumer<String> announce) {
@@ -80,7 +80,7 @@ final class ConfigurationWatch implements AutoCloseable {
      * @param apply receives each accepted configuration
      * @param announce receives a line with the result of each reload
      */
-    static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
+    public static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
             Consumer<LoadedConfig> apply, Consumer<String> announce) {
         ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, announce);
         synchronized (watch) {
@@ -90,22 +90,22 @@ final class ConfigurationWatch implements AutoCloseable {
     }
 
     /** Which file is followed, and what is wrong with a newer one; empty while there is no file. */
-    Optional<ConfigurationView> view() {
+    public Optional<ConfigurationView> view() {
         return view;
     }
 
     /** The configuration that was accepted last. */
-    LoadedConfig followed() {
+    public LoadedConfig followed() {
         return followed;
     }
 
     /** Says which removal waits for a reload, if one does. */
-    Optional<String> pendingRemoval() {
+    public Optional<String> pendingRemoval() {
         return pendingRemoval;
     }
 
     /** Reads the files at once, changed or not. Returns false if they changed meanwhile; otherwise {@link #view} has the result. */
-    synchronized boolean reload() {
+    public synchronized boolean reload() {
         polled = digest();
         return load(true);
     }
@@ -116,7 +116,7 @@ final class ConfigurationWatch implements AutoCloseable {
     }
 
     /** Refuses an invalid file without waiting for a poll, for a controller that has started from the last accepted one. */
-    synchronized void refuseIfInvalid() {
+    public synchronized void refuseIfInvalid() {
         String present = digest();
         if (followed.file().isPresent() && !present.equals(read)) {
             try {

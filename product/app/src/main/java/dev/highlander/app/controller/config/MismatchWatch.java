@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>The entries of {@link PeerConfigurations} are annotations of the tenant's interventions ConfigMap, which every controller may already
  * watch and update. Thread-safe.
  */
-final class MismatchWatch implements AutoCloseable {
+public final class MismatchWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MismatchWatch.class);
     private static final String PREFIX = "config.highlander.plexobject.io/";
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -69,7 +69,8 @@ final class MismatchWatch implements AutoCloseable {
      * @param saved whether leaders run saved workloads instead of their files
      * @param changed called when a mismatch begins, changes or ends; must not block
      */
-    MismatchWatch(KubernetesClient client, Supplier<LoadedConfig> followed, BooleanSupplier saved, TimeSource time,
+    public MismatchWatch(KubernetesClient client, Supplier<LoadedConfig> followed, BooleanSupplier saved,
+            TimeSource time,
             Consumer<Optional<String>> changed) {
         this.client = client;
         this.config = followed.get().config();
@@ -85,12 +86,12 @@ final class MismatchWatch implements AutoCloseable {
     }
 
     /** The ids of the controllers that have an entry. */
-    List<String> registered() {
+    public List<String> registered() {
         return entries(informer.get(config.namespace() + "/" + name)).values().stream().map(Entry::id).toList();
     }
 
     /** Whether the controller with this id has published the same workloads as this one has. */
-    boolean agreesWith(String id) {
+    public boolean agreesWith(String id) {
         return entries(informer.get(config.namespace() + "/" + name)).values().stream()
                 .anyMatch(entry -> entry.id().equals(id) && entry.digest().equals(followed.get().workloadsDigest()));
     }

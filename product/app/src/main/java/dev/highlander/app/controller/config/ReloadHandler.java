@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.ExitCode;
 
 /** Carries out {@code highlander reload}: reads the files, waits until they are in force, and lists what has changed. Thread-safe. */
-final class ReloadHandler implements ReloadSocket.Handler {
+public final class ReloadHandler implements ReloadSocket.Handler {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final ConfigurationWatch watch;
@@ -40,7 +40,7 @@ final class ReloadHandler implements ReloadSocket.Handler {
     /** What was in force at the last response, as the watch may apply a change before the request arrives. Guarded by this. */
     private List<Workload> reported;
 
-    ReloadHandler(ConfigurationWatch watch, WorkloadSupply supply, BooleanSupplier leaderHasSameFiles,
+    public ReloadHandler(ConfigurationWatch watch, WorkloadSupply supply, BooleanSupplier leaderHasSameFiles,
             WorkloadController controller, TimeSource time) {
         this.watch = watch;
         this.supply = supply;

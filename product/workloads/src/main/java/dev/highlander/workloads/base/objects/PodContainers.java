@@ -67,7 +67,7 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
         return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream());
     }
 
-    static Set<String> declaredPassive(@Nullable ObjectMeta metadata) {
+    public static Set<String> declaredPassive(@Nullable ObjectMeta metadata) {
         return split(metadata == null || metadata.getAnnotations() == null
                 ? ""
                 : metadata.getAnnotations().getOrDefault(PASSIVE, ""));

@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
  * @param fingerprint the same for the same spec, whichever controller renders it
  */
 public record Rendered(HasMetadata object, String fingerprint) {
-    static Rendered of(HasMetadata object) {
+    public static Rendered of(HasMetadata object) {
         return new Rendered(object, Fingerprint.of(object));
     }
 }

@@ -50,7 +50,7 @@ public final class StuckGuard {
     }
 
     /** For a pod whose agent has long been running without taking its free lease. */
-    static Optional<String> atFreeLease(ObservedLease lease, Instant now) {
+    public static Optional<String> atFreeLease(ObservedLease lease, Instant now) {
         Instant limit = now.minus(WAIT).minus(lease.duration());
         if (lease.view().state() != LeaseView.State.FREE
                 || lease.view().record().time(LeaseRecord.Field.RENEWED).isAfter(limit)) {

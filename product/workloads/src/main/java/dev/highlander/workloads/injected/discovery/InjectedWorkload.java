@@ -87,7 +87,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     /** Its status, with the times of transition that follow from the one before. */
-    WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
+    public WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
         Finding finding = diagnose(guard, seen);
         int restarts = pods.stream().mapToInt(pod -> new PodFacts(pod).restartsInPlace()).sum();
         Figures figures = Figures.ofReplicas(restarts, replicas(), countReadyPods(), "");

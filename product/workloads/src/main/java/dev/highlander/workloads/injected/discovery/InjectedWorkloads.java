@@ -93,11 +93,11 @@ public final class InjectedWorkloads implements AutoCloseable {
     }
 
     /** Replaces the last status of a workload that is known. */
-    void remember(WorkloadKey key, WorkloadStatus status) {
+    public void remember(WorkloadKey key, WorkloadStatus status) {
         statuses.replace(key, status);
     }
 
-    WorkloadStatus lastStatus(WorkloadKey key) {
+    public WorkloadStatus lastStatus(WorkloadKey key) {
         return statuses.getOrDefault(key, WorkloadStatus.UNKNOWN);
     }
 

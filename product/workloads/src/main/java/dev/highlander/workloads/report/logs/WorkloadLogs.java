@@ -34,7 +34,8 @@ public final class WorkloadLogs {
     private final Predicate<WorkloadKey> isHostProgram;
     private final InstantSource clock;
 
-    WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records, RunStore runs,
+    public WorkloadLogs(KubernetesClient client, Function<WorkloadKey, List<Pod>> podsOf, RecordStore records,
+            RunStore runs,
             HolderHistory holders, Predicate<WorkloadKey> isHostProgram, InstantSource clock) {
         this.isHostProgram = isHostProgram;
         this.clock = clock;
