@@ -997,7 +997,7 @@
             <configuration>
               <doclint>none</doclint>
               <!-- Implementation packages. Raft's state and membership stay, because its entry points expose their types. -->
-              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:*.raft.election:*.raft.metrics</excludePackageNames>
+              <excludePackageNames>*.internal:*.internal.*:*.internal.*.*:dev.highlander.host:*.raft.election:*.raft.metrics</excludePackageNames>
               <quiet>true</quiet>
               <legacyMode>true</legacyMode>
               <detectOfflineLinks>false</detectOfflineLinks>

@@ -1,8 +1,4 @@
-/**
- * The keys that identify a cluster, and the renewal of the certificates that they sign.
- *
- * <p>No API: anything here may change in any release.
- */
+/** The keys that identify a cluster, and the renewal of the certificates that they sign. */
 @NullMarked
 package dev.highlander.server.keys;
 

@@ -13,8 +13,8 @@ import java.util.Optional;
  * A node's container runtime and its settings.
  *
  * @param podRange the pod CIDR of the process runtime; empty for the host network
- * @param logs the limits for the logs of host programs; its type is no API
- * @param host what host programs share with this process; its type is no API
+ * @param logs the limits for the logs of host programs
+ * @param host what host programs share with this process
  */
 public record RuntimeChoice(RuntimeKind kind, Optional<AddressRange> podRange, LogRetention logs, HostOptions host) {
     /** With host programs that share nothing. */

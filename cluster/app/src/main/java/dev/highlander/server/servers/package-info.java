@@ -1,8 +1,6 @@
 /**
  * The servers of a cluster: how each is named and reached, what it checks of itself and of the others, and how
  * {@code highlander servers} drains or removes one.
- *
- * <p>No API: anything here may change in any release.
  */
 @NullMarked
 package dev.highlander.server.servers;

@@ -61,7 +61,7 @@ final class StatusReference {
 
     private static boolean isExplained(Reason reason, Map<String, Section> sections) {
         List<String> places;
-        if (reason.file().contains("/highlander/sharding/") || reason.file().contains("/app/shards/")) {
+        if (reason.file().matches(".*/highlander/(sharding|app/(controller/)?shards)/.*")) {
             places = reason.event() ? List.of("shardEvents") : List.of("shardReasons", "scaling");
         } else {
             places = reason.event() ? List.of("events") : List.of("reasons", "phases", "events", "timeline");

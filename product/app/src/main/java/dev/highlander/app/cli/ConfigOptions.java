@@ -95,7 +95,7 @@ public final class ConfigOptions {
         return load(file, more, null);
     }
 
-    /** The same with another source of included files, unless that is null. Its type is no API. */
+    /** The same with another source of included files, unless that is null. */
     public LoadedConfig load(@Nullable Path file, Map<String, String> more, @Nullable IncludeSource includes) {
         Map<String, String> flags = new LinkedHashMap<>(more);
         flags.putAll(given());

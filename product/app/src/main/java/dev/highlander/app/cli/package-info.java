@@ -1,4 +1,4 @@
-/** Support for long-running commands: parallel start-up, ordered shutdown, signals, output and exit codes. */
+/** What every command needs: errors, options, tables, logging, signals, and an ordered start and shutdown. */
 @NullMarked
 package dev.highlander.app.cli;
 

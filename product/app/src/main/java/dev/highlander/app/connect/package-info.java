@@ -1,4 +1,7 @@
-/** Builds the clients by which every command reaches an API server over the network, with what the JDK's HTTP client lacks. */
+/**
+ * Reaches a cluster: the clients of its API server, the pods of its controllers, and the election and health checks of
+ * a component that runs in it.
+ */
 @NullMarked
 package dev.highlander.app.connect;
 

@@ -124,7 +124,7 @@ public final class RunningController implements AutoCloseable {
         return start(place, config, time, clock, events, leadership, warnings, LocalWorkloads.of(config));
     }
 
-    /** The same, with the workloads of a supply instead of those in {@code config}. That parameter's type is no API. */
+    /** The same, with the workloads of a supply instead of those in {@code config}. */
     public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
             Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings, WorkloadSupply supply) {
         Closing closing = new Closing();
@@ -136,7 +136,7 @@ public final class RunningController implements AutoCloseable {
         }
     }
 
-    /** The same, and lets the pods of {@code hold} start as the workloads are applied to them. Its type is no API either. */
+    /** The same, and lets the pods of {@code hold} start as the workloads are applied to them. */
     public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
             Consumer<EventView> events, Consumer<String> leadership, WorkloadListener warnings, WorkloadSupply supply,
             StartHold hold) {
@@ -317,7 +317,7 @@ public final class RunningController implements AutoCloseable {
 
     /**
      * Ties the controller to the server of its {@code up}: it shows and notifies that server's problems, and is a witness
-     * if the server has peers. Call it once. That parameter's type is no API.
+     * if the server has peers. Call it once.
      */
     public void runOn(LocalServer server, TimeSource time) {
         if (server.control().isPresent()) {

@@ -1,4 +1,4 @@
-/** {@code highlander import}: turns crontabs and Kubernetes CronJobs into cron workloads. No API: it may change in any release. */
+/** {@code highlander import}: turns crontabs, Kubernetes CronJobs and supervisord's programs into workloads. */
 @NullMarked
 package dev.highlander.app.importer;
 

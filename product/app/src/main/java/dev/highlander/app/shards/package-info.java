@@ -1,5 +1,6 @@
 /**
- * The commands that run, inspect and administer shard workers. The manager's command is in the package {@code roles}.
+ * The commands that run, inspect and administer the shard manager and its workers, and the one that labels objects for
+ * operators in other languages.
  */
 @NullMarked
 package dev.highlander.app.shards;

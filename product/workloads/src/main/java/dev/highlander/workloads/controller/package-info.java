@@ -1,8 +1,9 @@
 /**
- * The singleton controller: reconciles the workloads of one tenant while it holds an {@link dev.highlander.workloads.base.api.Authority}.
+ * Wires the other packages into a {@link WorkloadController}, which reconciles the workloads of one tenant while it
+ * leads.
  *
- * <p>In: the config file's workloads, and custom resources. Out: Kubernetes objects, statuses, events and {@link dev.highlander.workloads.base.reasons.WorkloadReport}s.
- * This package is the API; the pipeline is in {@code internal}, and {@code docs/internals/reconciliation.md} explains it.
+ * <p>In: the config file's workloads, custom resources and operators' orders. Out: Kubernetes objects, statuses, events
+ * and reports.
  */
 @NullMarked
 package dev.highlander.workloads.controller;

@@ -1,6 +1,4 @@
-/**
- * Cron jobs: a suspended CronJob holds the template, and the leader starts the runs by {@link dev.highlander.workloads.cron.rules.CronRules}.
- */
+/** Cron jobs: a suspended CronJob holds the template, and the leader starts the runs that {@code rules} decides on. */
 @NullMarked
 package dev.highlander.workloads.cron;
 

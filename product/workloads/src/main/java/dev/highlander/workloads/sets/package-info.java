@@ -1,5 +1,6 @@
 /**
- * Persistent sets: a StatefulSet, whose stuck pods and outdated claims the leader repairs.
+ * Services and persistent sets. A service is a Deployment whose pods the leader admits through a scheduling gate. A
+ * persistent set is a StatefulSet, whose stuck pods and outdated claims the leader repairs.
  */
 @NullMarked
 package dev.highlander.workloads.sets;

@@ -1,6 +1,6 @@
 /**
- * What a controller and the commands know of this machine's {@code up}: its server, and the files by which it outlasts
- * an invalid config file and is found. No API: it may change in any release.
+ * What a controller and the commands know of this machine's {@code up}: its data directory, and the files by which it
+ * is found and outlasts an invalid config file.
  */
 @NullMarked
 package dev.highlander.app.cli.data;

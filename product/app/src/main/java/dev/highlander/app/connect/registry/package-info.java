@@ -1,4 +1,4 @@
-/** Reads the configuration of images from their registries. No API: anything here may change in any release. */
+/** Reads the configuration of images from their registries. */
 @NullMarked
 package dev.highlander.app.connect.registry;
 

@@ -1,4 +1,7 @@
-/** Serves admission webhooks, and keeps those of the guard's label reachable and trusted. What they decide is in {@code workloads.internal.guard.label}. */
+/**
+ * Serves admission webhooks, and keeps those of the guard's label reachable and trusted. What they decide is in
+ * {@code workloads.injected.label}.
+ */
 @NullMarked
 package dev.highlander.app.controller.admission;
 

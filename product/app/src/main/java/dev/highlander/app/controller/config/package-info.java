@@ -1,4 +1,7 @@
-/** How accepted config files become the workloads that a controller runs, and how {@code highlander reload} learns of that. */
+/**
+ * How config files become the workloads that a controller runs: reloads, and the comparison with the files of its
+ * peers.
+ */
 @NullMarked
 package dev.highlander.app.controller.config;
 

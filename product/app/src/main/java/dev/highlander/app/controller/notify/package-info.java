@@ -1,4 +1,4 @@
-/** The command, the metrics and the wiring of notifications. No API: it may change in any release. */
+/** The command, the metrics and the wiring of notifications. */
 @NullMarked
 package dev.highlander.app.controller.notify;
 

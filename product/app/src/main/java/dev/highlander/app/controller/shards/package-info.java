@@ -1,9 +1,8 @@
 /**
  * The read-only model behind {@code highlander shards} and the console's shards page.
  *
- * <p>In: ShardConfigs and ShardInstances as the API server has them. Out: a {@link
- * dev.highlander.app.controller.shards.Division} of each config, plans for hypothetical changes, explanations of a key's
- * owner, and recent events.
+ * <p>In: ShardConfigs and ShardInstances as the API server has them. Out: a {@link Division} of each config, plans for
+ * hypothetical changes, explanations of a key's owner, and recent events.
  */
 @NullMarked
 package dev.highlander.app.controller.shards;

@@ -1,4 +1,4 @@
-/** The failover drill, which needs only a kubeconfig. No API: anything here may change in any release. */
+/** The failover drill, which needs only a kubeconfig. */
 @NullMarked
 package dev.highlander.app.guard.drill;
 

@@ -1,5 +1,6 @@
 /**
- * Applies plans. Every write of the leader passes {@link dev.highlander.workloads.base.api.ApiWriter}, which fences it.
+ * A controller's way to the API server: direct reads, and the leader's writes, each of which {@link ApiWriter} fences.
+ * Also its settings, its listener and the {@link Authority} under which it leads.
  */
 @NullMarked
 package dev.highlander.workloads.base.api;

@@ -1,6 +1,4 @@
-/**
- * Reads the desired state, the informer cache and the controller's timers into an immutable snapshot of one workload.
- */
+/** The names, labels and annotations of a workload's objects, and what they say. Pure. */
 @NullMarked
 package dev.highlander.workloads.base.objects;
 

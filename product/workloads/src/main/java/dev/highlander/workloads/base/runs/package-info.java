@@ -1,4 +1,7 @@
-/** Turns pods, Jobs and events into the outcomes of attempts, without I/O. No API: it may change in any release. */
+/**
+ * What pods, Jobs and CronJobs show of runs: their settings, the outcomes of attempts, and the scheduled times that are
+ * owed. Pure.
+ */
 @NullMarked
 package dev.highlander.workloads.base.runs;
 

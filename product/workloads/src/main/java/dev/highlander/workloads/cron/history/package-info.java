@@ -1,4 +1,4 @@
-/** The history of a cron job's runs, and their output. No API: it may change in any release. */
+/** The history of a cron job's runs, and their output. */
 @NullMarked
 package dev.highlander.workloads.cron.history;
 

@@ -1,4 +1,8 @@
-/** What the leader does when a guarded pod is lost. {@code GuardPlanner} tells the course of a failover, and {@code FailoverController} runs it. No API. */
+/**
+ * What the leader does when a guarded pod is lost, outdated or told to switch over. {@link GuardPlanner} tells the
+ * course of a failover, and {@link FailoverController} runs it. {@link LeaseCollector} deletes the Leases that removed
+ * workloads have left behind.
+ */
 @NullMarked
 package dev.highlander.workloads.guard.failover;
 

@@ -1,4 +1,4 @@
-/** Estimates the outage after the loss of a holder's node, from a cluster or from a manifest. No API. */
+/** Estimates the outage after the loss of a holder's node, from a cluster or from a manifest. */
 @NullMarked
 package dev.highlander.workloads.guard.outage;
 

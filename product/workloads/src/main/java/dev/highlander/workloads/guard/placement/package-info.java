@@ -1,4 +1,4 @@
-/** Nodes, and whether another one can take a pod. No API. */
+/** Nodes, and whether another one can take a pod. */
 @NullMarked
 package dev.highlander.workloads.guard.placement;
 

@@ -1,4 +1,7 @@
-/** What a guarded pod and its helper pods look like, for the controller and for {@code inject}. No API. */
+/**
+ * What a guarded pod and its helper pods look like, and the rights that its agent needs. For the controller and for
+ * {@code inject}.
+ */
 @NullMarked
 package dev.highlander.workloads.guard.pod;
 

@@ -1,4 +1,4 @@
-/** Follows the workloads that {@code inject} has guarded. Their objects are somebody else's, and are never written. No API: anything here may change in any release. */
+/** Follows the workloads that {@code inject} has guarded. Their objects are somebody else's, and are never written. */
 @NullMarked
 package dev.highlander.workloads.injected.discovery;
 

@@ -1,4 +1,4 @@
-/** Adds the guard to the objects of a manifest, and removes it. No API: anything here may change in any release. */
+/** Adds the guard to the objects of a manifest, and removes it. */
 @NullMarked
 package dev.highlander.workloads.injected.manifest;
 

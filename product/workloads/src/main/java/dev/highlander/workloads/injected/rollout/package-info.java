@@ -1,6 +1,6 @@
 /**
- * Rollbacks of injected objects to an unguarded revision, where the manifest alone is not enough. The ownership of probes
- * is repaired so that the guard can be applied again. No API.
+ * Finishes the rollouts in which an injected object gains or loses its guard, and stops the standbys that a change has
+ * left behind.
  */
 @NullMarked
 package dev.highlander.workloads.injected.rollout;

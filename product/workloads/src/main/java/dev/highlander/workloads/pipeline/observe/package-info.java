@@ -1,6 +1,4 @@
-/**
- * Takes the snapshot of a declared workload from the caches. No API.
- */
+/** Takes the snapshot of a declared workload from the caches. */
 @NullMarked
 package dev.highlander.workloads.pipeline.observe;
 

@@ -1,4 +1,4 @@
-/** Reports failures and recoveries by webhook or mail. Times are seconds since the epoch, and 0 means never. No API: it may change in any release. */
+/** Reports failures and recoveries by webhook or mail. Times are seconds since the epoch, and 0 means never. */
 @NullMarked
 package dev.highlander.workloads.report.notify;
 

@@ -1,4 +1,4 @@
-/** Stores each workload's ownership timeline, so that it outlives the controllers. No API: anything here may change in any release. */
+/** Stores each workload's ownership timeline, so that it outlives the controllers. */
 @NullMarked
 package dev.highlander.workloads.report.timeline;
 

@@ -1,6 +1,6 @@
 /**
- * The drill of a storage class: can a node that was cut off still write after its volume has moved? It needs no controller.
- * {@link dev.highlander.app.guard.drill.storage.StorageDrill} lists the steps. No API: anything here may change in any release.
+ * The drill of a storage class: can a node that was cut off still write after its volume has moved? It needs no
+ * controller. {@link StorageDrill} lists the steps.
  */
 @NullMarked
 package dev.highlander.app.guard.drill.storage;
