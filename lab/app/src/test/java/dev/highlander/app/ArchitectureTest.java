@@ -1,5 +1,9 @@
 package dev.highlander.app;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -16,11 +20,15 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.pki.SigningRequest;
 import dev.highlander.server.HeapLimit;
 import dev.highlander.server.up.ClusterCommands;
+import dev.highlander.workloads.base.api.UnchangedTimer;
+import dev.highlander.workloads.base.api.WorkloadMemory;
 import dev.highlander.workloads.controller.WorkloadOrders;
 import dev.highlander.workloads.guard.failover.Switchover;
 import java.lang.management.MemoryMXBean;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,7 +80,7 @@ class ArchitectureTest {
                 .map(group -> "io.fabric8.kubernetes.api.model." + group + "..")
                 .toArray(String[]::new);
         noClasses().that().resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "bench..", ROOT + "testkit..",
-                ROOT + "app.up..", ROOT + "app.node..", ROOT + "app.envtest..", ROOT + "app.bench..")
+                ROOT + "server.up..", ROOT + "server.node..", ROOT + "server.envtest..", ROOT + "lab..")
                 .should().dependOnClassesThat().resideInAnyPackage(absent).check(classes);
         noClasses().that().resideOutsideOfPackage(ROOT + "bench..").and().doNotBelongToAnyOf(SigningRequest.class)
                 .should().dependOnClassesThat().resideInAPackage("org.bouncycastle..").check(classes);
@@ -88,18 +96,18 @@ class ArchitectureTest {
     void thePartsKnowEachOtherInTheAllowedDirectionsOnly() {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
-                .layer("app").definedBy(ROOT + "app..")
+                .layer("app").definedBy(ROOT + "app..", ROOT + "server..", ROOT + "lab..")
                 .layer("bench").definedBy(ROOT + "bench..")
                 .layer("console").definedBy(ROOT + "console..")
                 .layer("workloads").definedBy(ROOT + "workloads..")
                 .layer("guard").definedBy(ROOT + "guard..")
                 .layer("sharding").definedBy(ROOT + "sharding..")
                 .layer("operator").definedBy(ROOT + "operator..")
-                .layer("controlplane").definedBy(ROOT + "controlplane..")
+                .layer("controlplane").definedBy(ROOT + "controlplane..", ROOT + "pki..")
                 .layer("simulator").definedBy(ROOT + "ownership.simulator..")
                 .layer("stores").definedBy(ROOT + "ownership.redis..", ROOT + "ownership.postgres..",
                         ROOT + "ownership.kubernetes..", ROOT + "ownership.raft..")
-                .layer("reconcile").definedBy(ROOT + "reconcile..")
+                .layer("reconcile").definedBy(ROOT + "reconcile..", ROOT + "host..")
                 .layer("resources").definedBy(ROOT + "resources..")
                 .layer("testkit").definedBy(ROOT + "testkit..")
                 .layer("ownership").definedBy(ROOT + "ownership", ROOT + "ownership.time..", ROOT + "ownership.fence..",
@@ -130,17 +138,22 @@ class ArchitectureTest {
     @Test
     void storeOwnershipAndCronDependOnNoHigherLayer() {
         noClasses().that().resideInAPackage(ROOT + "controlplane.store..")
-                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "app..", ROOT + "reconcile..",
+                .should().dependOnClassesThat()
+                .resideInAnyPackage(ROOT + "app..", ROOT + "server..", ROOT + "lab..", ROOT + "reconcile..",
+                        ROOT + "host..", ROOT + "pki..",
                         ROOT + "ownership..", ROOT + "controlplane.apiserver..", ROOT + "resources..", "io.fabric8..",
                         "com.fasterxml..")
                 .check(classes);
         noClasses().that().resideInAnyPackage(ROOT + "ownership", ROOT + "ownership.time..", ROOT + "ownership.fence..",
                 ROOT + "ownership.session..")
-                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "reconcile..", ROOT + "controlplane..",
+                .should().dependOnClassesThat()
+                .resideInAnyPackage(ROOT + "reconcile..", ROOT + "host..", ROOT + "controlplane..", ROOT + "pki..",
                         ROOT + "resources..", "io.fabric8..", "org.eclipse.jetty..")
                 .check(classes);
         noClasses().that().resideInAPackage(ROOT + "cron..")
-                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "app..", ROOT + "reconcile..",
+                .should().dependOnClassesThat()
+                .resideInAnyPackage(ROOT + "app..", ROOT + "server..", ROOT + "lab..", ROOT + "reconcile..",
+                        ROOT + "host..", ROOT + "pki..",
                         ROOT + "ownership..", ROOT + "controlplane..", ROOT + "resources..", "io.fabric8..")
                 .check(classes);
     }
@@ -150,7 +163,7 @@ class ArchitectureTest {
         for (String part : new String[]{"scheduler", "controllers", "node"}) {
             noClasses().that().resideInAPackage(ROOT + "controlplane." + part + "..")
                     .should().dependOnClassesThat().resideInAnyPackage(ROOT + "controlplane.store..",
-                            ROOT + "controlplane.apiserver..")
+                            ROOT + "controlplane.apiserver..", ROOT + "pki..")
                     .check(classes);
         }
     }
@@ -169,29 +182,40 @@ class ArchitectureTest {
     }
 
     @Test
-    void theControllersPackagesHaveNoCyclesAndOnlyTheirRootWiresThem() {
-        String internal = ROOT + "workloads.internal";
-        slices().matching(internal + ".(**)").should().beFreeOfCycles().check(classes);
-        noClasses().that().resideInAPackage(internal + ".*..").should().dependOnClassesThat().resideInAPackage(internal)
+    void eachPackageUsesOnlyLowerFloors() {
+        checkFloors(ROOT + "workloads", "base", "guard", "pipeline clusters", "cron process sets injected",
+                "host report", "controller");
+        checkFloors(ROOT + "app", "cli", "connect", "controller", "operate doctor guard importer raft shards");
+        noClasses().that().resideInAPackage(ROOT + "workloads").should().haveNameNotMatching(".*[.]package-info")
                 .check(classes);
     }
 
-    @Test
-    void theFeaturesOfUpHaveNoCyclesAndDoNotKnowItsCommands() {
-        String internal = ROOT + "app.internal";
-        slices().matching(internal + ".(**)").should().beFreeOfCycles().check(classes);
-        noClasses().that().resideInAPackage(internal + "..").should().dependOnClassesThat()
-                .resideInAPackage(ROOT + "app.up").check(classes);
+    /** Each floor is a list of packages. Above them all is the root itself, and nothing else is below it. */
+    private static void checkFloors(String root, String... floors) {
+        List<String> below = new ArrayList<>();
+        for (String floor : floors) {
+            List<String> packages = Stream.of(floor.split(" ", -1)).map(name -> root + "." + name + "..").toList();
+            for (String own : packages) {
+                String[] allowed = Stream.concat(below.stream(), Stream.of(own)).toArray(String[]::new);
+                noClasses().that().resideInAPackage(own).should()
+                        .dependOnClassesThat(resideInAPackage(root + "..").and(resideOutsideOfPackages(allowed)))
+                        .check(classes);
+            }
+            below.addAll(packages);
+        }
+        noClasses().that().resideInAPackage(root + ".*..").should()
+                .resideOutsideOfPackages(below.toArray(String[]::new)).check(classes);
+        slices().matching(root + ".(**)").should().beFreeOfCycles().check(classes);
     }
 
-    /** The exceptions have types that released signatures name, so they cannot move. */
     @Test
-    void theControllerHasThreeWings() {
-        String internal = ROOT + "workloads.internal";
-        noClasses().that().resideInAPackage(internal + ".*..").should()
-                .resideOutsideOfPackages(internal + ".pipeline..", internal + ".kinds..", internal + ".guard..",
-                        internal + ".backlog", internal + ".desired", internal + ".label")
-                .check(classes);
+    void theFeaturesOfAServerHaveNoCyclesAndDoNotKnowItsCommands() {
+        String server = ROOT + "server";
+        slices().matching(server + ".(**)").should().beFreeOfCycles().check(classes);
+        noClasses().that()
+                .resideInAnyPackage(server + ".keys", server + ".processes", server + ".saved", server + ".servers",
+                        server + ".store")
+                .should().dependOnClassesThat().resideInAPackage(server + ".up").check(classes);
     }
 
     /** The command uses the failover's classes, so any use of it by them would close a cycle. */
@@ -204,22 +228,26 @@ class ArchitectureTest {
 
     @Test
     void theGuardDecidesWithoutIoAndWritesInOnePlace() {
-        String failover = ROOT + "workloads.internal.guard.failover";
+        String failover = ROOT + "workloads.guard.failover";
+        String[] deciding = {failover, ROOT + "workloads.guard.lease", ROOT + "workloads.guard.placement"};
         String nested = "(\\$.*)?";
         String planners = failover + ".(GuardPlanner|GuardPlan|GuardAction|LostPods|VolumeMoves|HolderEvidence)"
                 + nested;
         String readers = ".*[.](GuardObserver|ClusterCache|ClusterReads|(Node|Volume|Storage)Reader|NodeHeartbeats"
                 + "|LeaseFollower|WatchedLeases|GuardEvents|DetachWait)" + nested;
         String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness"
-                + "|Holds|RemovalTrial)" + nested;
-        noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(readers + "|" + writers).should()
+                + "|Holds|RemovalTrial|LeaseCollector|SupersededPods|Switchover|LeasePauses)" + nested;
+        String listers = ".*[.](LeaseWatch|LeaseUsers)" + nested;
+        noClasses().that().resideInAnyPackage(deciding).and()
+                .haveNameNotMatching(String.join("|", readers, writers, listers)).should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..",
-                        ROOT + "workloads.internal.pipeline.apply")
+                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..")
+                .orShould().dependOnClassesThat(resideInAPackage(ROOT + "workloads.base.api")
+                        .and(not(belongToAnyOf(WorkloadMemory.class, UnchangedTimer.class))))
                 .orShould().dependOnClassesThat().haveNameMatching(readers).check(classes);
         noClasses().that().haveNameMatching(planners).should().dependOnClassesThat()
                 .belongToAnyOf(TimeSource.class, InstantSource.class).check(classes);
-        noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(writers).should()
+        noClasses().that().resideInAnyPackage(deciding).and().haveNameNotMatching(writers).should()
                 .dependOnClassesThat()
                 .haveSimpleName("ApiWriter").orShould().callMethod(LeaseObject.class, "write", LeaseRecord.class)
                 .check(classes);
