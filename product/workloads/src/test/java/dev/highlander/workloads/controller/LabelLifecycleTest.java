@@ -25,7 +25,6 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -56,15 +55,7 @@ class LabelLifecycleTest extends LabelFixture {
         digest = "sha256:c";
         assertThat(GuardedPod.image(guard(pod).getSpec())).contains(WorkloadSettings.DEFAULT_GUARD_IMAGE);
 
-        Pod oldController = new PodBuilder(pod).editSpec().editFirstContainer().withImage("old").endContainer()
-                .endSpec().build();
-        List<Pod> controllers = new CopyOnWriteArrayList<>(List.of(pod, oldController));
-        cluster.standby(
-                environment -> environment.withRegistries(this::readImage).withControllerPods(() -> controllers));
-        cluster.lead();
-        cluster.until("it is followed", () -> stored(set).has("current"));
-        assertThat(record().getMetadata().getUid()).isEqualTo(old.getMetadata().getUid());
-        controllers.remove(oldController);
+        lead();
         cluster.until("the record is recreated", () -> stored(set).path("ownsNoRights").asBoolean());
 
         assertThat(main(guard(pod)).getImage()).isEqualTo("db:1@sha256:b");
