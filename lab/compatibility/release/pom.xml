@@ -13,7 +13,7 @@
 
   <artifactId>highlander-compatibility-release</artifactId>
   <name>Highlander :: lab/compatibility/release</name>
-  <description>Tests only: the working tree against the releases, which are compiled from git history. See docs/stability.md.</description>
+  <description>Tests only: the working tree against the latest release, which is compiled from git history, and the data of earlier ones. See docs/stability.md.</description>
 
   <dependencies>
     <dependency>
@@ -175,22 +175,9 @@
       <version>2.0.1</version>
       <scope>test</scope>
     </dependency>
-    <!-- Needed to compile and run 0.1.0. -->
-    <dependency>
-      <groupId>org.flywaydb</groupId>
-      <artifactId>flyway-database-postgresql</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- The releases up to 0.7.0 are compiled against this class path, and need it. -->
-    <dependency>
-      <groupId>com.github.docker-java</groupId>
-      <artifactId>docker-java-transport-zerodep</artifactId>
-      <version>${docker-java.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The annotations that {@code inject} reads and writes. {@link GuardUpgradeTest} runs what a release has injected. */
 @Tag("integration")
@@ -80,21 +81,25 @@ class InjectUpgradeTest {
                     spec: {restartPolicy: Never, containers: [{name: report, image: "localhost/report:1", command: [report]}]}
             """;
     /** Since 0.4.0, every container is guarded unless it is passive. */
-    private static final String WITH_PASSIVE_PROXY = ORIGINAL.replace("template:\n    metadata: {labels: {app: web}}",
+    static final String WITH_PASSIVE_PROXY = ORIGINAL.replace("template:\n    metadata: {labels: {app: web}}",
             "template:\n    metadata: {labels: {app: web}, annotations: {inject.highlander.plexobject.io/passive: proxy}}");
 
     @TempDir
     Path directory;
 
+    static List<Fixture> fixtures() throws IOException {
+        return Fixture.with(Fixture.INJECTED);
+    }
+
     @ParameterizedTest
-    @Releases(from = Release.V0_3_0)
-    void uninjectRestoresManifestInjectedByRelease(Release release) throws Exception {
-        String original = release.isAtLeast(Release.V0_4_0) ? WITH_PASSIVE_PROXY : ORIGINAL;
-        String injected = inject(release.build(), directory, original);
+    @MethodSource("fixtures")
+    void uninjectRestoresManifestInjectedByRelease(Fixture fixture) throws Exception {
+        String original = fixture.minor() >= 4 ? WITH_PASSIVE_PROXY : ORIGINAL;
+        String injected = fixture.read(Fixture.INJECTED);
         assertAnnotationsWereRead(injected);
         assertThat(injected)
                 .contains(
-                        release.isAtLeast(Release.V0_4_0) ? "web-standby" : "highlander.plexobject.io/replicas: \"3\"");
+                        fixture.minor() >= 4 ? "web-standby" : "highlander.plexobject.io/replicas: \"3\"");
         assertThat(objects(injected)).filteredOn(object -> object.at("/metadata/annotations")
                 .has("highlander.plexobject.io/original")).hasSize(3);
 

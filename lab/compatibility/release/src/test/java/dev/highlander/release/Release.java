@@ -6,34 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The releases, oldest first. */
-enum Release {
-    V0_1_0("b08aa5fca66416f45e78c3d5747bce4fea29195a"),
-    V0_2_0("e93d3935969014c69557372be505c3ab50e29857"),
-    V0_3_0("5f4ff3f0f9d0fb66dc5856a781139334fbad60de"),
-    V0_4_0("f16b66e4b9259bfe613f6587d1666b510d09f952"),
-    V0_5_0("945ba73ac798bb68e94334f1519ebe44f2b6647f"),
-    V0_6_0("91dee41a4338fb9205fbe14f91f8f6abf64954d7"),
-    V0_7_0("c2036315e221918eb4a1354dc590ef4ed7beda0e"),
-    V0_8_0("1e9c3f113ecc24b3af0cb2ad763dba52246aded0"),
-    V0_9_0("be21490888ece087cdc22b032c469cd8e4b23df3"),
-    V0_10_0("07576f75388664f632bd1dee37d17cea45b7d7b2");
-
-    static final Release LATEST = V0_10_0;
-
-    private final String commit;
-
-    Release(String commit) {
-        this.commit = commit;
-    }
-
-    String commit() {
-        return commit;
-    }
-
-    boolean isAtLeast(Release other) {
-        return compareTo(other) >= 0;
-    }
+/** A release, and the commit that it is built from. */
+record Release(String version, String commit) {
+    /** The only one that the tests build. Each {@link Fixture} has what an earlier one stored. */
+    static final Release LATEST = new Release("0.10.0", "07576f75388664f632bd1dee37d17cea45b7d7b2");
 
     /** Skips the calling test where the history is missing, or fails it if {@code CI=true}. */
     Build build() throws IOException, InterruptedException {

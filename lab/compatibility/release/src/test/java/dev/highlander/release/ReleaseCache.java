@@ -14,7 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -25,7 +25,7 @@ import org.opentest4j.TestAbortedException;
 
 /** The compiled releases in {@code ~/.cache/highlander/releases}, which all checkouts share. The first request for a release compiles it. */
 final class ReleaseCache {
-    /** Where a release since 0.3.0 has its gate, below its classes. */
+    /** Where a release has its gate, below its classes. */
     static final String GATE = "dev/highlander/guard/internal/highlander-gate";
 
     /** Raise it when the content of a cache entry changes. */
@@ -37,7 +37,7 @@ final class ReleaseCache {
             "-J-Xms768m", "-proc:none", "-nowarn", "-parameters");
 
     /** Keeps failures too, so that a release that does not compile is tried only once. Guarded by the class. */
-    private static final Map<Release, FutureTask<Build>> BUILDS = new EnumMap<>(Release.class);
+    private static final Map<Release, FutureTask<Build>> BUILDS = new HashMap<>();
 
     private ReleaseCache() {}
 
@@ -50,7 +50,7 @@ final class ReleaseCache {
             if (e.getCause() instanceof TestAbortedException skipped) {
                 throw skipped;
             }
-            throw new IOException("cannot build the release " + release + ": " + e.getCause(), e.getCause());
+            throw new IOException("cannot build the release " + release.version() + ": " + e.getCause(), e.getCause());
         }
     }
 

@@ -60,7 +60,7 @@ final class StoredData {
         System.setProperty("highlander.restart-wait", "false");
         try {
             write(new Stores(Path.of(arguments[0]), Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]),
-                    Integer.parseInt(arguments[3]), Path.of(arguments[4])), Release.valueOf(arguments[5]));
+                    Integer.parseInt(arguments[3]), Path.of(arguments[4])));
         } catch (Exception e) {
             LoggerFactory.getLogger(StoredData.class).error("cannot write the data", e);
             Runtime.getRuntime().halt(1);
@@ -68,7 +68,7 @@ final class StoredData {
         Runtime.getRuntime().halt(0);
     }
 
-    private static void write(Stores stores, Release release) throws Exception {
+    private static void write(Stores stores) throws Exception {
         Store journal = stores.journal();
         writeObjects(journal, "early");
         await().atMost(Stores.TIMEOUT).until(() -> {
@@ -89,9 +89,7 @@ final class StoredData {
             LeaseStore leases = stores.leases(kind);
             writeLeases(leases);
             expect(stores, kind.name(), describe(leases));
-            if (release.isAtLeast(Release.V0_3_0)) {
-                StoredRuns.write(stores.leases(kind));
-            }
+            StoredRuns.write(stores.leases(kind));
         }
         acquire(stores.postgresLeases("with_sessions", true), HELD);
 
@@ -99,9 +97,7 @@ final class StoredData {
         writeLeases(raft.leases());
         get(raft.map().put("in-snapshot", "größe"));
         get(raft.map().put("overwritten", "first"));
-        if (release != Release.V0_1_0) {
-            await().atMost(Stores.TIMEOUT).until(() -> raft.version() == 2);
-        }
+        await().atMost(Stores.TIMEOUT).until(() -> raft.version() == 2);
         get(raft.snapshot());
         get(raft.map().put("overwritten", "second"));
         get(raft.map().put("in-log", "tail"));
@@ -111,12 +107,11 @@ final class StoredData {
         }
         acquire(raft.leases(), LeaseName.of("in-log"));
         expect(stores, "raft", describe(raft));
+        stores.backUpRaft();
 
-        if (release != Release.V0_1_0) {
-            StoredGuardLease guard = new StoredGuardLease(stores.kubernetes());
-            guard.write();
-            expect(stores, "guard", guard.describe());
-        }
+        StoredGuardLease guard = new StoredGuardLease(stores.kubernetes());
+        guard.write();
+        expect(stores, "guard", guard.describe());
 
         stores.sqlFence().createTable();
         for (Stores.Fences kind : Stores.Fences.values()) {

@@ -10,6 +10,7 @@ import static dev.highlander.release.StoredData.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Store;
@@ -18,6 +19,7 @@ import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.raft.RaftBackups;
 import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.raft.RaftReplica;
 import dev.highlander.testkit.TestCluster;
@@ -29,8 +31,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -41,10 +44,11 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each release fills every store and crashes. The working tree must read the same content and continue its revisions and epochs. */
+/** A release has filled every store and crashed. The working tree must read the same content and continue its revisions and epochs. */
 @ParameterizedClass
-@Releases
+@MethodSource("fixtures")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class StoredDataTest {
@@ -56,19 +60,32 @@ class StoredDataTest {
 
     @Parameter
     @SuppressWarnings("NullAway.Init") // filled by JUnit
-    Release release;
+    Fixture fixture;
+
+    static List<Fixture> fixtures() throws Exception {
+        if ("write".equals(System.getProperty("highlander.fixtures"))) {
+            new FixtureWriter(Release.LATEST.build(), new Fixture(Release.LATEST.version()),
+                    Files.createTempDirectory("fixture")).write();
+        }
+        return Fixture.with(Fixture.STORES);
+    }
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
-    void writeWithTheRelease(@TempDir Path directory) throws Exception {
-        Build build = release.build();
+    void restore(@TempDir Path directory) throws Exception {
+        fixture.unpack(Fixture.STORES, directory);
         PostgresServer postgres = closeLater(PostgresServer.start());
         TestCluster cluster = closeLater(TestCluster.start());
-        stores = closeLater(
-                new Stores(directory, postgres.port(), closeLater(RedisServer.start(directory)).port(), Ports.next(),
-                        cluster.kubeconfig()));
-        try (Child writer = build.start(directory.resolve("writer.log"), StoredData.class,
-                Stream.concat(Stream.of(stores.arguments()), Stream.of(release)).toArray())) {
-            writer.awaitSuccess();
+        RedisServer redis = closeLater(RedisServer.start(directory));
+        stores = closeLater(new Stores(directory, postgres.port(), redis.port(), Ports.next(), cluster.kubeconfig()));
+
+        postgres.execute("postgres", Files.readString(directory.resolve("postgres-objects.sql")));
+        postgres.execute("postgres", fixture.read(Fixture.POSTGRES));
+        postgres.execute("postgres", """
+                update leases.leader_locks set expires_at = expires_at + interval '%1$s',
+                    own_expires_at = own_expires_at + interval '%1$s'""".formatted(fixture.age()));
+        restoreRedis(redis);
+        for (JsonNode object : Inventory.JSON.readTree(fixture.read(Fixture.KUBERNETES))) {
+            cluster.client().resource(object.toString()).create();
         }
     }
 
@@ -99,7 +116,7 @@ class StoredDataTest {
         try (LeaseStore leases = stores.leases(kind)) {
             assertThat(describe(leases)).isEqualTo(expected(kind.name()));
             assertLeasesContinue(leases);
-            if (release.isAtLeast(Release.V0_3_0)) {
+            if (fixture.minor() >= 3) {
                 StoredRuns.assertTheyContinue(leases);
             }
         }
@@ -127,8 +144,16 @@ class StoredDataTest {
     }
 
     @Test
+    void readsARaftBackup() throws Exception {
+        assumeTrue(fixture.minor() >= 6, "the release has no Raft backups");
+        List<String> entries = expected("raft").stream().filter(line -> line.contains("@")).toList();
+        long revision = RaftBackups.revision(stores.directory().resolve("raft-backup"));
+        assertThat(entries).isNotEmpty().allMatch(line -> Long.parseLong(line.replaceAll(".*@", "")) <= revision);
+    }
+
+    @Test
     void aGuardsLeaseKeepsEveryField() throws Exception {
-        assumeTrue(release != Release.V0_1_0, "0.1.0 has no guard");
+        assumeTrue(fixture.minor() >= 2, "0.1.0 has no guard");
         assertThat(new StoredGuardLease(stores.kubernetes()).describe()).contains("HOLDER=100")
                 .isEqualTo(expected("guard"));
     }
@@ -142,6 +167,28 @@ class StoredDataTest {
         assertThat(get(fence.raise(HELD, NEXT, EPOCH)).accepted()).as("the epoch of another holder").isFalse();
         assertThat(get(fence.raise(HELD, HOLDER, EPOCH)).accepted()).as("the holder's own epoch").isTrue();
         assertThat(get(fence.raise(HELD, NEXT, EPOCH.next()))).isEqualTo(new Fence.Answer(true, EPOCH.next()));
+    }
+
+    private void restoreRedis(RedisServer redis) throws IOException {
+        long age = fixture.age().toMillis();
+        for (Map.Entry<String, JsonNode> stored : Inventory.JSON.readTree(fixture.read(Fixture.REDIS)).properties()) {
+            String key = stored.getKey();
+            JsonNode entry = stored.getValue();
+            if (entry.has("string")) {
+                redis.raw(commands -> commands.set(key, entry.path("string").asText()));
+            }
+            Map<String, String> hash = new HashMap<>();
+            entry.path("hash").forEachEntry((field, value) -> hash.put(field, value.asText()));
+            if (entry.at("/hash/until").asLong() > 0) {
+                hash.put("until", Long.toString(entry.at("/hash/until").asLong() + age));
+            }
+            if (!hash.isEmpty()) {
+                redis.raw(commands -> commands.hset(key, hash));
+            }
+            if (entry.has("ttlMillis")) {
+                redis.raw(commands -> commands.pexpire(key, entry.path("ttlMillis").asLong()));
+            }
+        }
     }
 
     private void assertObjects(Store store, String name) throws Exception {

@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** A guard's Lease in which every field has a value of its own. Needs the classes of 0.2.0 or later. */
+/** A guard's Lease in which every field has a value of its own. */
 final class StoredGuardLease {
     private final LeaseObject lease;
 

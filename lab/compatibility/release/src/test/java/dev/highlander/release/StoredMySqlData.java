@@ -6,7 +6,7 @@ import dev.highlander.ownership.time.SystemTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Runs on the classes of 0.3.0 or later, and creates and fills the MySQL table. The arguments are a JDBC URL and a file for what it reads back. */
+/** Runs on the release's classes, and creates and fills the MySQL table. The arguments are a JDBC URL and a file for what it reads back. */
 final class StoredMySqlData {
     private StoredMySqlData() {}
 

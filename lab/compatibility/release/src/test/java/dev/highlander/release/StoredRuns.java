@@ -12,7 +12,7 @@ import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
 import java.time.Instant;
 
-/** The records of three scheduled runs in a lease store: one succeeded, one failed and one was abandoned. Needs the classes of 0.3.0 or later. */
+/** The records of three scheduled runs in a lease store: one succeeded, one failed and one was abandoned. */
 final class StoredRuns {
     private static final Instant TIME = Instant.parse("2026-01-01T00:00:00.123Z");
 

@@ -16,6 +16,7 @@ import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStoreConfig;
+import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftConfig;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.RaftNode;
@@ -117,6 +118,14 @@ final class Stores implements AutoCloseable {
         return RaftNode.start(RaftConfig.builder("a", List.of(new RaftMember("a", "127.0.0.1", raftPort)))
                 .bind("127.0.0.1").dataDir(directory.resolve("raft")).insecure().patience(TIMEOUT).build(), time,
                 InstantSource.system());
+    }
+
+    /** Into the file {@code raft-backup}, while {@link #raft} runs. */
+    void backUpRaft() throws IOException, InterruptedException {
+        try (RaftAdmin admin = RaftAdmin.connect("default", List.of(new RaftMember("a", "127.0.0.1", raftPort)), null,
+                time, TIMEOUT)) {
+            long _ = admin.backup(directory.resolve("raft-backup"));
+        }
     }
 
     Fence fence(Fences kind) throws IOException {
