@@ -3,7 +3,6 @@
 #
 # Edits apply a second after you save, and affect only the changed workloads. An invalid file is reported and ignored.
 
-storageType: memory
 cluster:
   name: all-kinds
 

@@ -1,8 +1,6 @@
 # One machine's programs and cron jobs, for the unit highlander-up: copy it to /etc/k8-highlander/up.yaml.
 # Without an image, each is a plain process of this machine.
 
-storageType: memory
-
 workloads:
   processes:
     - name: worker
