@@ -59,16 +59,28 @@ final class ReleaseCache {
         Path sources = entry.resolve("sources");
         Path classes = entry.resolve("classes");
         Path complete = entry.resolve("complete");
+        List<Path> libraries = Build.librariesOfReleases();
+        ReleasePrograms programs = new ReleasePrograms(Build.current().home());
+        Path programClasses = entry.resolve("programs-" + programs.digest());
         try (FileChannel file = FileChannel.open(entry.resolve("lock"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE); FileLock _ = file.lock()) {
             if (!Files.exists(complete)) {
                 Path zip = release.archive(Build.current().home(), entry, System.getenv());
-                compileJava(extract(zip, sources, classes), classes, entry);
+                compileJava(extract(zip, sources, classes), libraries, classes, entry);
                 compileGate(sources, classes, entry);
                 Files.createFile(complete);
             }
+            if (!Files.exists(programClasses.resolve("complete"))) {
+                compileJava(programs.writeTo(Files.createDirectories(programClasses)), before(classes, libraries),
+                        programClasses, programClasses);
+                Files.createFile(programClasses.resolve("complete"));
+            }
         }
-        return new Build(sources, List.of(classes), Build.librariesOfReleases());
+        return new Build(sources, List.of(classes), before(programClasses, libraries));
+    }
+
+    private static List<Path> before(Path first, List<Path> classPath) {
+        return Stream.concat(Stream.of(first), classPath.stream()).toList();
     }
 
     private static Path root() {
@@ -120,12 +132,12 @@ final class ReleaseCache {
         Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private static void compileJava(List<Path> java, Path classes, Path entry)
+    private static void compileJava(List<Path> java, List<Path> classPath, Path classes, Path entry)
             throws IOException, InterruptedException {
         Path list = Files.write(entry.resolve("sources.txt"), java.stream().map(file -> "\"" + file + "\"").toList());
         List<String> command = new ArrayList<>(List.of(Build.jdkTool("javac")));
         command.addAll(JAVAC_OPTIONS);
-        command.addAll(List.of("-d", classes.toString(), "-cp", Build.join(Build.librariesOfReleases()), "@" + list));
+        command.addAll(List.of("-d", classes.toString(), "-cp", Build.join(classPath), "@" + list));
         try (Child javac = Child.start(new ProcessBuilder(command), entry.resolve("javac.log"))) {
             javac.awaitSuccess(COMPILE_TIMEOUT);
         }
