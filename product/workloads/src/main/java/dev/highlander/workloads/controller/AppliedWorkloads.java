@@ -148,6 +148,10 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
         if (progress.upToDate() > progress.wanted() || progress.wanted() == 0) {
             return false; // it is not known yet which pods are the surplus
         }
+        // Under the strategy Recreate, the revision below stays the old one until the old pods are gone.
+        if (progress.upToDate() == 0) {
+            return false;
+        }
         for (OwnerReference owner : pod.getMetadata().getOwnerReferences()) {
             ReplicaSet set = reader.get(ReplicaSet.class, pod.getMetadata().getNamespace(), owner.getName())
                     .orElse(null);

@@ -6,6 +6,7 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.controller.AppliedWorkloads.Verdict;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +86,26 @@ class AppliedWorkloadsTest {
         StatefulSet set = cluster.all(StatefulSet.class).getFirst();
         assertThat(set.getSpec().getTemplate().getSpec().getContainers().getFirst().getWorkingDir()).isEqualTo("/srv");
         assertThat(set.getStatus().getObservedGeneration()).isLessThan(set.getMetadata().getGeneration());
+        assertThat(cluster.leader().queries().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
+    }
+
+    /** Under the strategy Recreate, a Deployment keeps the old revision's number until the old pods are gone. */
+    @Test
+    void anOldPodIsOutdatedBeforeItsReplicaSetHasDeletedIt() {
+        Workload first = workload(WorkloadKind.SERVICE, "image: v1");
+        runAndStopLeader(first);
+        cluster.failing = request -> request.method().equals("DELETE") && request.rawPath().contains("/pods/");
+        cluster.configure(workload(WorkloadKind.SERVICE, "image: v1, workingDir: /srv"));
+        cluster.lead();
+        cluster.idle();
+        cluster.until("Kubernetes has seen the update", () -> {
+            Deployment deployment = cluster.all(Deployment.class).getFirst();
+            return deployment.getSpec().getTemplate().getSpec().getContainers().getFirst().getWorkingDir() != null
+                    && deployment.getMetadata().getGeneration().equals(deployment.getStatus().getObservedGeneration());
+        });
+        cluster.idle();
+
+        assertThat(cluster.all(Pod.class)).singleElement().matches(pod -> !pod.isMarkedForDeletion());
         assertThat(cluster.leader().queries().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
     }
 
