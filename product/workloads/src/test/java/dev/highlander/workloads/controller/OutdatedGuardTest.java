@@ -33,7 +33,7 @@ class OutdatedGuardTest {
             cluster.until("it has a pod", () -> pods(cluster).size() == 1);
             cluster.stopLeader();
             cluster.client.resource(mainObject(cluster, kind)).unlock().accept(object -> makeOld(object, release));
-            pods(cluster).forEach(pod -> cluster.client.resource(pod).withGracePeriod(0).delete());
+            pods(cluster).forEach(pod -> cluster.client.resource(pod).delete());
             cluster.until("its pod has the old guard", () -> pods(cluster).size() == 1 && isOld(pods(cluster)));
             String uid = pods(cluster).getFirst().getMetadata().getUid();
             PodSpec old = template(mainObject(cluster, kind));
