@@ -1,6 +1,7 @@
 package dev.highlander.server.node;
 
 import dev.highlander.app.cli.UserError;
+import dev.highlander.app.cli.data.PrivateFiles;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
@@ -70,7 +71,8 @@ public final class Runtimes {
         ContainerRuntime runtime = start(kind, wanted);
         runtime.logArchive().ifPresent(archive -> archive.start(wanted.logs()));
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve(RUNTIME_FILE), storedName(kind) + "\n", StandardCharsets.US_ASCII);
+        PrivateFiles.replace(directory.resolve(RUNTIME_FILE),
+                (storedName(kind) + "\n").getBytes(StandardCharsets.US_ASCII));
         return runtime;
     }
 
@@ -133,10 +135,16 @@ public final class Runtimes {
     private Optional<RuntimeKind> remembered() throws IOException {
         Path memory = directory.resolve(RUNTIME_FILE);
         if (Files.exists(memory)) {
-            String name = Files.readString(memory, StandardCharsets.US_ASCII).strip().toUpperCase(Locale.ROOT);
-            RuntimeKind kind = RuntimeKind.valueOf(name);
-            // Only the flag of this start may ignore images.
-            return Optional.of(kind.runsProcesses() ? RuntimeKind.HOST : kind);
+            String name = Files.readString(memory, StandardCharsets.US_ASCII).strip();
+            return Optional.of(switch (name) {
+                // Only the flag of this start may ignore images.
+                case "process" -> RuntimeKind.HOST;
+                case "docker" -> RuntimeKind.DOCKER;
+                case "simulated" -> RuntimeKind.SIMULATED;
+                default ->
+                    throw new UserError(memory + ": found `" + name + "`, expected the runtime that this node has"
+                            + " had; write `process`, `docker` or `simulated` into that file");
+            });
         }
         // Directories without that file predate the other runtimes.
         return Files.exists(directory.resolve("pods")) ? Optional.of(RuntimeKind.HOST) : Optional.empty();

@@ -1,5 +1,6 @@
 package dev.highlander.server.processes;
 
+import dev.highlander.app.cli.data.PrivateFiles;
 import dev.highlander.app.controller.config.ReloadSocket;
 import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.pki.ClusterPki;
@@ -7,6 +8,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.server.keys.Renewals;
 import dev.highlander.server.processes.ChildProcesses.Part;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +131,8 @@ public final class ControllerParts {
                     + ", not " + count + "; choose another with --data-dir");
         }
         List<Integer> ports = FreePorts.find(count);
-        Files.write(file, ports.stream().map(String::valueOf).toList());
+        String lines = ports.stream().map(port -> port + "\n").collect(Collectors.joining());
+        PrivateFiles.replace(file, lines.getBytes(StandardCharsets.US_ASCII));
         return ports;
     }
 }

@@ -18,6 +18,7 @@ import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.Sharing;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -62,6 +63,25 @@ class RuntimesTest {
             }
             assertThat(directory.resolve("runtime")).hasContent("process");
         }
+    }
+
+    /** A power cut leaves a file empty that has been truncated and not synced. */
+    @Test
+    void aStartDoesNotRewriteTheNameOfItsRuntime() throws Exception {
+        runtimes("").open(RuntimeChoice.of(RuntimeKind.SIMULATED)).close();
+        Path memory = Files.setLastModifiedTime(directory.resolve("runtime"), FileTime.fromMillis(0));
+
+        runtimes("").open(RuntimeChoice.of(RuntimeKind.AUTO)).close();
+
+        assertThat(Files.getLastModifiedTime(memory).toMillis()).isZero();
+    }
+
+    @Test
+    void anEmptyNameOfTheRuntimeGetsARemedy() throws Exception {
+        Files.createFile(directory.resolve("runtime"));
+
+        assertThatThrownBy(() -> runtimes("").open(RuntimeChoice.of(RuntimeKind.AUTO))).isInstanceOf(UserError.class)
+                .hasMessageContaining("write `process`, `docker` or `simulated`");
     }
 
     @Test
