@@ -31,6 +31,10 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     public static final String NODE_LABEL = "highlander.plexobject.io/host-programs";
     /** Has the value {@code true} on the nodes that can run a plain process below the guard's gate, which takes root. */
     public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
+    /** Annotation with the value {@code true}: all of the program's processes get its stop signal at once. */
+    public static final String STOP_AS_GROUP = "highlander.plexobject.io/stop-as-group";
+    /** Annotation with the value {@code true}: the program's standard input stays open, and is empty. */
+    public static final String STDIN = "highlander.plexobject.io/stdin";
     /** A container must name an image. The domain is reserved, so no other runtime can pull one by mistake. */
     public static final String NO_IMAGE = "highlander.invalid/host-program";
     /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
