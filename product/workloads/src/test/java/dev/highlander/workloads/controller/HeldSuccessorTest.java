@@ -232,6 +232,26 @@ class HeldSuccessorTest {
         assertThat(pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(lost.getMetadata().getUid());
     }
 
+    @ParameterizedTest
+    @CsvSource({"SERVICE, unlisted.example.com", "CRON_JOB, unlisted.example.com", "SERVICE, " + LISTED})
+    void theSuccessorOfADrainedPodWaitsAlsoBeforeTheLossIsNoticed(Shape shape, String driver) throws IOException {
+        disk = new CsiVolume(driver, "d1");
+        Pod lost = start(shape);
+        cluster.pass(Duration.ofSeconds(1));
+        RemoteLeaseObject _ = GuardedPods.hold(cluster.client, lost, LEASE);
+        beat();
+        cluster.idle();
+        cluster.kubelet.silent(true);
+
+        assertThat(cluster.client.pods().resource(lost).evict()).isTrue();
+        until("its owner has created the next pod", () -> pods().size() == 2);
+        assertHeldFor(Duration.ofMinutes(10));
+
+        cluster.client.nodes().withName("node").delete();
+        cluster.client.resource(lost).withGracePeriod(0).delete();
+        awaitSuccessor();
+    }
+
     @Test
     void aHoldThatItsKubeletHasRejectedIsPlacedAgainAndReleasesNoPod() throws IOException {
         loseNode(start(Shape.INJECTED_STATEFUL_SET));

@@ -19,7 +19,7 @@ import java.util.Optional;
  * detaching a volume and scheduling the pod that awaits it bear on safety.
  *
  * <p>{@link #step} is the course of a failover. Beside it, a missing Lease gets a placeholder that has to be waited out, a pause is written on the Leases for
- * the agents to see, and new pods are let through their scheduling gate, unless a lost node still has their disk. Pods without a gate get a {@link Hold}.
+ * the agents to see, and new pods are let through their scheduling gate, unless a lost node may still write their volume. Pods without a gate get a {@link Hold}.
  */
 public final class GuardPlanner {
     private GuardPlanner() {}
@@ -93,6 +93,7 @@ public final class GuardPlanner {
         List<Pod> pods = snapshot.target().pods();
         return GuardPlan.of(pods.stream()
                 .filter(pod -> SchedulingGate.isWaiting(pod) && !snapshot.volumes().holdBack(pod)
+                        && !LostPods.hasUnfencedPredecessor(snapshot, pod)
                         && !UnguardedWriters.delay(pod, pods, UnguardedWriters.SLOW_NODE, snapshot.now()))
                 .map(GuardAction.OpenGate::new).toList());
     }

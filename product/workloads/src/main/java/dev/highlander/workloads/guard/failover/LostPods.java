@@ -50,7 +50,7 @@ final class LostPods {
         return lease.pods().stream().map(pod -> remove(snapshot, lease, pod)).reduce(GuardPlan.NONE, GuardPlan::and);
     }
 
-    /** A ReplicaSet or a Job replaces a pod as soon as it is evicted, and the next one would write to the same unfenced volume. */
+    /** A pod with an unfenced volume that is not evicted can resume in place. A ReplicaSet or a Job would replace it. */
     static GuardPlan keepUnfenced(GuardSnapshot snapshot) {
         List<GuardAction> actions = new ArrayList<>();
         for (Pod pod : snapshot.target().pods()) {
@@ -64,6 +64,18 @@ final class LostPods {
             }
         }
         return GuardPlan.of(actions);
+    }
+
+    /** Whether a new pod must wait for one with an unfenced volume that somebody has deleted or evicted. Nobody may know yet that its node is lost. */
+    static boolean hasUnfencedPredecessor(GuardSnapshot snapshot, Pod next) {
+        for (Pod old : snapshot.target().pods()) {
+            boolean terminates = old.isMarkedForDeletion() && !isForceDeleted(old) && !new PodFacts(old).ended();
+            if (terminates && GuardedPod.lease(old).equals(GuardedPod.lease(next))
+                    && snapshot.volumes().of(old).isUnfenced()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Asks the holder on a silent node to stop. */

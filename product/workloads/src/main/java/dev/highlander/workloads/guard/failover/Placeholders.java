@@ -66,10 +66,15 @@ final class Placeholders {
                 .toList();
     }
 
-    /** The holder's affinity, confined to the nodes that reach its volumes. */
+    /** The holder's affinity, confined to the nodes that reach its volumes. Unlike a successor, a placeholder is scheduled while the holder exists. */
     private static Affinity affinity(PodSpec guarded, PodStorage storage) {
         Affinity affinity = new AffinityBuilder(guarded.getAffinity()).editOrNewNodeAffinity().endNodeAffinity()
                 .build();
+        if (affinity.getPodAntiAffinity() != null) {
+            affinity.getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution()
+                    .removeIf(term -> term.getLabelSelector() != null
+                            && term.getLabelSelector().getMatchLabels().containsKey(InjectedMarks.SINGLE_WRITER));
+        }
         for (PersistentVolume volume : storage.persistentVolumes()) {
             if (volume.getSpec().getNodeAffinity() != null) {
                 NodeSelector before = affinity.getNodeAffinity().getRequiredDuringSchedulingIgnoredDuringExecution();

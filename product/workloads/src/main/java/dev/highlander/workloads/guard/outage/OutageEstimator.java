@@ -140,11 +140,13 @@ public final class OutageEstimator {
                 : Delay.INDEFINITE;
     }
 
-    /** Only a ReplicaSet replaces a pod that is still terminating. */
+    /** Only a ReplicaSet replaces a pod that is still terminating, and the next pod of a single writer waits for it. */
     static Delay eviction(Pod pod) {
         boolean replaced = pod.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> "ReplicaSet".equals(owner.getKind()));
-        return replaced ? afterToleration(pod, Duration.ZERO) : Delay.INDEFINITE;
+        return replaced && !pod.getMetadata().getLabels().containsKey(InjectedMarks.SINGLE_WRITER)
+                ? afterToleration(pod, Duration.ZERO)
+                : Delay.INDEFINITE;
     }
 
     /** Until a pod is evicted from its unreachable node, and then {@code more}. */

@@ -23,6 +23,8 @@ public final class InjectedMarks {
     public static final String GUARD = BlockedRollout.GUARD;
     /** With the value {@code true} on a pod that marks a lost node. Injected pods prefer nodes without one. */
     public static final String LOST_NODE = "highlander.plexobject.io/lost-node";
+    /** On a pod that is not scheduled while another with the same value exists. The value stands for its workload. */
+    public static final String SINGLE_WRITER = "highlander.plexobject.io/single-writer";
     /** The annotation of a marker that names its workload's Lease. */
     public static final String LEASE = "highlander.plexobject.io/lease";
 

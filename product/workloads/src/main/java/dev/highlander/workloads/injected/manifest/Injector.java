@@ -329,6 +329,11 @@ public final class Injector {
             // Guarded and unguarded ordinals must run side by side during a rollout. A pod's name keeps each from running twice.
             Placement.excludeUnguarded(object, pod, all);
         }
+        boolean hasOnePod = shape.standbys() == 0 && !shape.keepsOldPod();
+        if (options.antiAffinity() && hasOnePod && !object.is(ManifestObject.STATEFUL_SET)) {
+            Placement.awaitPredecessor(object, pod)
+                    .forEach(object.mapping(object.template() + "/metadata/labels")::put);
+        }
     }
 
     private GuardSettings createSettings(Target target, boolean standbys) {

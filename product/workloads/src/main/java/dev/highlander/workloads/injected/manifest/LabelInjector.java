@@ -146,6 +146,7 @@ public final class LabelInjector {
         if (owner.is(ManifestObject.DEPLOYMENT)) {
             // Recreate does not wait for a pod that is evicted. A StatefulSet's pod waits for its name.
             Placement.excludeUnguarded(owner, spec, siblings);
+            pod.getMetadata().getLabels().putAll(Placement.awaitPredecessor(owner, spec));
         }
         pod.getMetadata().getLabels().put(InjectedMarks.INJECTED, "true");
         PodTemplates.annotate(pod.getMetadata(), Marks.MAIN_CONTAINER, main.getName());

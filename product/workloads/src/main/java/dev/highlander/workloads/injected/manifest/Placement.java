@@ -1,6 +1,8 @@
 package dev.highlander.workloads.injected.manifest;
 
 import dev.highlander.workloads.guard.pod.InjectedMarks;
+import dev.highlander.workloads.guard.storage.PodVolume;
+import dev.highlander.workloads.guard.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
@@ -34,9 +36,30 @@ final class Placement {
                 && !Standbys.isStandbyObject(other)
                 && !other.name().equals(object.name()) && other.podLabels().entrySet().containsAll(selected.entrySet()))
                 .map(other -> tellApart(object, other)).distinct().forEach(unguarded::addToMatchExpressions);
+        exclude(pod, unguarded.build());
+    }
+
+    /**
+     * Keeps a pod that writes a volume unscheduled while its predecessor exists. A ReplicaSet or a Job replaces a pod as soon as it is deleted or evicted,
+     * also from a lost node whose kernel may still write. That pod then stays until its kubelet, the leader or a forced deletion removes it.
+     *
+     * @return the labels that the pod needs for that; none if it writes no volume that the next pod uses
+     */
+    static Map<String, String> awaitPredecessor(ManifestObject object, PodSpec pod) {
+        if (!VolumeClassifier.DEFAULT.classify(PodVolume.of(pod)).isUnfenced()) {
+            return Map.of();
+        }
+        // Not the object's selector: a later revision that starts beside the old pod must not be kept out.
+        Map<String, String> labels = Map.of(InjectedMarks.SINGLE_WRITER,
+                "id-" + ManifestObject.digest(ManifestObject.JSON.createObjectNode().put("guard", object.guardName())));
+        exclude(pod, new LabelSelectorBuilder().withMatchLabels(labels).build());
+        return labels;
+    }
+
+    private static void exclude(PodSpec pod, LabelSelector others) {
         pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
                 .addNewRequiredDuringSchedulingIgnoredDuringExecution().withTopologyKey(WHOLE_CLUSTER)
-                .withLabelSelector(unguarded.build()).endRequiredDuringSchedulingIgnoredDuringExecution()
+                .withLabelSelector(others).endRequiredDuringSchedulingIgnoredDuringExecution()
                 .endPodAntiAffinity().build());
     }
 
