@@ -1,10 +1,13 @@
 package dev.highlander.workloads.controller;
 
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.base.api.ApiWriter;
+import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Marks;
 import dev.highlander.workloads.base.objects.Timestamps;
 import dev.highlander.workloads.base.reasons.Reason;
@@ -22,7 +25,9 @@ import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Removal;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
 import dev.highlander.workloads.pipeline.status.StatusWriter;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,12 +50,12 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
 
     /**
      * Records the times up to the restore of a cron job as missed, because they may have run after the backup. Call it before the
-     * {@link #claim}, after which the resource no longer looks restored.
+     * {@link #claim}, after which the object no longer looks restored.
      *
      * @return whether there were such times, which makes the snapshot outdated
      */
-    boolean missTimesBeforeRestore(Snapshot snapshot) {
-        Instant restoredAt = Timestamps.orEpoch(snapshot.owner().orElseThrow().getMetadata().getCreationTimestamp());
+    boolean missTimesBeforeRestore(Snapshot snapshot, HasMetadata restored) {
+        Instant restoredAt = Timestamps.orEpoch(restored.getMetadata().getCreationTimestamp());
         LostTimes lost = LostTimes.of(snapshot.history(), restoredAt, snapshot.defaultZone());
         if (lost.ranges().isEmpty()) {
             return false;
@@ -63,6 +68,35 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
                     key, range.backfillCommand(key.namespace() + "/" + key.name()));
         }
         return true;
+    }
+
+    /**
+     * Takes over a cron job's record if it is a restored copy, which is all that tells of the restore of a file's job.
+     *
+     * @return whether it was one, which makes the snapshot outdated
+     */
+    boolean takeOverRestoredRecord(Snapshot snapshot) {
+        WorkloadRecord record = snapshot.record().orElse(null);
+        if (record == null || desired.removed(snapshot.key()) || claimedUid(record).isEmpty()
+                || claimedUid(record).equals(record.getMetadata().getUid())) {
+            return false;
+        }
+        boolean _ = missTimesBeforeRestore(snapshot, record);
+        records.annotate(api, snapshot.key(), Map.of(Marks.CLAIMED_UID, record.getMetadata().getUid()));
+        return true;
+    }
+
+    /** Writes the uid of a cron job's new record into it. A restored copy gets another uid. */
+    void claimRecord(WorkloadKey key) {
+        WorkloadRecord record = records.record(key).orElse(null);
+        if (key.kind() == WorkloadKind.CRON_JOB && record != null && !desired.removed(key)
+                && claimedUid(record).isEmpty()) {
+            records.annotate(api, key, Map.of(Marks.CLAIMED_UID, record.getMetadata().getUid()));
+        }
+    }
+
+    private static String claimedUid(WorkloadRecord record) {
+        return new MarkedObject(record).annotation(Marks.CLAIMED_UID);
     }
 
     /** Writes our epoch on the custom resource, and the finalizer unless it is refused or shadowed. */

@@ -80,8 +80,11 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
             books.status().write(snapshot, strategy.status(snapshot, plan, Optional.empty()));
             return plan.requeueAfter();
         }
+        if (books.takeOverRestoredRecord(snapshot)) {
+            return Optional.of(Plan.SOON);
+        }
         if (Restores.isRestored(snapshot)) {
-            if (books.missTimesBeforeRestore(snapshot)) {
+            if (books.missTimesBeforeRestore(snapshot, snapshot.owner().orElseThrow())) {
                 return Optional.of(Plan.SOON);
             }
             provisioner.continueEpochs(snapshot);
@@ -92,7 +95,11 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         if (guard.isGuarded()) {
             failovers.follow(key, handoff(claimed, claimed.observed().pods()));
         }
-        return apply(claimed, boots.supervise(claimed, servers.supervise(claimed, prepared)), guard, config);
+        Optional<Duration> next = apply(claimed, boots.supervise(claimed, servers.supervise(claimed, prepared)), guard,
+                config);
+        // Last, because it outdates the snapshot's record.
+        books.claimRecord(key);
+        return next;
     }
 
     /** Writes the status of a workload whose reconciliation has failed. A failure of that is added to the error. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
@@ -80,6 +81,36 @@ class RestoreTest {
 
         assertThat(cluster.kubelet.started("p")).hasSize(1);
         assertThat(cluster.all(Job.class)).isEmpty();
+        cluster.pass(Duration.ofMinutes(29));
+        cluster.until("the next time runs", () -> cluster.kubelet.started("p").size() == 2);
+    }
+
+    @Test
+    void aJobOfTheFileRepeatsNoTimeFromItsRestoredRecord() {
+        Workload job = Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: p, image: app, args: [p], schedule: '1,30 * * * *'}");
+        cluster.configure(job);
+        cluster.lead();
+        cluster.until("it is scheduled", () -> !cluster.history("cronjob").schedule().cursor().isEmpty());
+        cluster.idle();
+        Backup backup = Backup.of(cluster, WorkloadKind.CRON_JOB, "p").only(WorkloadRecord.class);
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.until("it runs", () -> cluster.kubelet.running("p").size() == 1);
+        cluster.kubelet.exit(cluster.kubelet.running("p").getFirst(), 0);
+        cluster.configure();
+        cluster.until("it is gone", () -> cluster.all(CronJob.class).isEmpty() && cluster.all(Job.class).isEmpty());
+        cluster.stopLeader();
+        cluster.client.resources(WorkloadRecord.class).inNamespace("default").delete();
+
+        backup.restore(0);
+        cluster.configure(job);
+        cluster.lead();
+        cluster.until("its CronJob is back", () -> !cluster.all(CronJob.class).isEmpty());
+        cluster.pass(Duration.ofSeconds(5));
+        cluster.idle();
+
+        assertThat(cluster.all(Job.class)).isEmpty();
+        assertThat(cluster.history("cronjob").schedule().missed()).endsWith("T12:01:00Z");
         cluster.pass(Duration.ofMinutes(29));
         cluster.until("the next time runs", () -> cluster.kubelet.started("p").size() == 2);
     }

@@ -69,7 +69,7 @@ public final class Marks {
     public static final String DELAY = "highlander.plexobject.io/delay-seconds";
     /** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
     public static final String ORPHANED = "highlander.plexobject.io/orphaned";
-    /** Annotation of custom resources: the uid that the leader has claimed. A restored copy has another. */
+    /** Annotation of custom resources and of cron jobs' records: the uid that the leader has claimed. A restored copy has another. */
     public static final String CLAIMED_UID = "highlander.plexobject.io/claimed-uid";
     /** Annotation: a digest of the ConfigMaps whose change restarts the workload, as its pods have them. */
     public static final String CONFIG_DIGEST = "highlander.plexobject.io/config-digest";
