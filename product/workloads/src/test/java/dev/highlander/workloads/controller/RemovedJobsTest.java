@@ -11,9 +11,11 @@ import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.rbac.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +62,41 @@ class RemovedJobsTest {
 
         cluster.kubelet.exit(run, 0);
         cluster.until("the new job runs", () -> cluster.kubelet.running("other").size() == 1);
+        assertThat(results()).containsExactly(RunResult.Succeeded);
+    }
+
+    @Test
+    void aStandbyShowsARenamedJobAsWaitingOnlyUntilTheOldOneIsGone() {
+        Pod run = startRun();
+        WorkloadController standby = cluster.standby();
+        Supplier<Phase> shown = () -> standby.queries().reports("new").getFirst().status().phase();
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: new, image: app, args: [backup], schedule: '* * * * *', timeZone: UTC, suspend: true}"));
+        cluster.idle();
+        assertThat(shown.get()).isEqualTo(Phase.Replacing);
+
+        cluster.kubelet.exit(run, 0);
+
+        cluster.until("the standby agrees with the leader", () -> {
+            cluster.pass(Duration.ofSeconds(1));
+            return cluster.status("new").phase() == Phase.Suspended && shown.get() == Phase.Suspended;
+        });
+    }
+
+    @Test
+    void aGuardedRunKeepsItsRightsUntilItHasEnded() {
+        Pod run = startRun(Workloads.of(WorkloadKind.CRON_JOB, "{name: old, image: app, command: [run], args: [backup],"
+                + " schedule: '* * * * *', timeZone: UTC, guard: {leaseDuration: 1h}}"));
+        WorkloadController standby = cluster.standby();
+        cluster.configure();
+        cluster.pass(MINUTE.multipliedBy(20));
+        cluster.idle();
+        assertThat(cluster.kubelet.running("backup")).hasSize(1);
+        assertThat(cluster.all(Role.class)).anyMatch(role -> role.getMetadata().getName().equals("guard.cronjob.old"));
+        assertThat(standby.queries().stoppingReports().getFirst().details()).containsEntry("guarded", true);
+
+        cluster.kubelet.exit(run, 0);
+        cluster.until("its CronJob is gone", () -> cluster.all(CronJob.class).isEmpty());
         assertThat(results()).containsExactly(RunResult.Succeeded);
     }
 
@@ -131,7 +168,11 @@ class RemovedJobsTest {
     }
 
     private Pod startRun() {
-        cluster.configure(OLD);
+        return startRun(OLD);
+    }
+
+    private Pod startRun(Workload job) {
+        cluster.configure(job);
         cluster.lead();
         cluster.idle();
         cluster.pass(MINUTE);

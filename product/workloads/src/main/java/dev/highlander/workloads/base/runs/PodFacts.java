@@ -19,9 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
+    /** The reasons of a wait that no retry ends, and that so matter more than the last exit. */
+    private static final Set<String> CANNOT_START = Set.of("ErrImageNeverPull", "ErrImagePull", "ImagePullBackOff",
+            "CreateContainerConfigError");
+
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
         return new PodFields(pod).phase();
@@ -165,7 +170,7 @@ public record PodFacts(Pod pod) {
             return "server " + pod.getSpec().getNodeName() + " cannot start it: " + machineFault;
         }
         Optional<Attempt> lastEnded = Attempts.lastEnded(pod);
-        if (lastEnded.isPresent() && countsAsError(lastEnded.get())) {
+        if (lastEnded.isPresent() && countsAsError(lastEnded.get()) && !CANNOT_START.contains(waitingFor())) {
             return lastEnded.get().message();
         }
         Optional<String> mainProblem = main().flatMap(status -> Attempts.problem(status.getState()));

@@ -22,8 +22,9 @@ record RunOutcome(Run run, List<Attempt> attempts) {
     }
 
     RunResult result() {
-        boolean stopped = run.isStopRequested()
-                && (run.held() || (run.isSuspended() && run.hasCondition("Suspended")));
+        // The leader may see the Job's confirmation before it sees the pod, or its deletion.
+        boolean hasNoPod = run.hasCondition("Suspended") && requireNonNullElse(run.status().getTerminating(), 0) == 0;
+        boolean stopped = run.isStopRequested() && (run.held() || (run.isSuspended() && hasNoPod));
         // A withdrawn Job whose pod has succeeded after all is about to be complete.
         boolean jobHasEnded = stopped || isComplete() || run.hasCondition("Failed")
                 || (run.isWithdrawn() && !run.hasSucceededPod());

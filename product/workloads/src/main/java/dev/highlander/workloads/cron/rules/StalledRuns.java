@@ -63,7 +63,7 @@ final class StalledRuns {
                 || run.outcome().awaitsReplacement()) {
             return null;
         }
-        Duration lasted = Duration.between(run.startedAt(), state.now());
+        Duration lasted = Duration.between(state.deadline(run.startedAt(), Duration.ZERO), state.now());
         boolean twoTimesPassed = haveTwoTimesPassed(state, run);
         // A dispatcher of every minute has a long run for each nightly task, which holds up no other.
         if (lasted.compareTo(LONG_RUN) < 0 && (!twoTimesPassed || hasLaterSuccess(state, run))) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a workload wait for what may be the same program under another identity. An edit can rename a workload, move it, change its kind or swap two
@@ -149,8 +150,18 @@ public final class Predecessors {
      * @param exists whether its main object exists, so that only its program can be new
      */
     public String of(Workload workload, boolean exists) {
-        WorkloadKey key = workload.key();
-        WorkloadKey other = find(workload, exists, _ -> true).orElse(null);
+        return describe(workload.key(), find(workload, exists, _ -> true).orElse(null));
+    }
+
+    /** The same for a report. A standby reconciles nothing and so releases no predecessor, but its cache shows what is left of one. */
+    public String inCache(Workload workload, boolean exists) {
+        String program = renderings.of(workload).program();
+        Predicate<WorkloadKey> remains = other -> programsOf(other, cache.mainObjectsOf(other))
+                .anyMatch(runs -> !desiredStates.isDeclared(other) || runs.equals(program));
+        return describe(workload.key(), find(workload, exists, remains).orElse(null));
+    }
+
+    private static String describe(WorkloadKey key, @Nullable WorkloadKey other) {
         if (other == null) {
             return "";
         }

@@ -95,7 +95,9 @@ public final class SnapshotReader {
                 .anyMatch(object -> !(object instanceof Service || object instanceof Pod) && scope.owns(object));
         Snapshot.Observed observed = new Snapshot.Observed(objects, pods, jobs,
                 cache.warnings()::startFailure, cache.warnings()::lastError,
-                () -> predecessors.of(desired.valid().orElseThrow(), exists));
+                () -> epoch.isPresent()
+                        ? predecessors.of(desired.valid().orElseThrow(), exists)
+                        : predecessors.inCache(desired.valid().orElseThrow(), exists));
 
         GuardReport guard = guard(key);
         WorkloadStatus previous = statuses.previous(key, resource);

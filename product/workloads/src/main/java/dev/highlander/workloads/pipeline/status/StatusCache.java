@@ -6,7 +6,7 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.api.WorkloadMemory;
 import dev.highlander.workloads.base.reasons.WorkloadReport;
-import dev.highlander.workloads.pipeline.desired.Rendering;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -54,7 +54,11 @@ public final class StatusCache {
         Map<String, Object> details = new LinkedHashMap<>(kindDetails);
         status.condition(Condition.HEALTHY).filter(_ -> !status.healthy())
                 .ifPresent(condition -> details.put("reason", condition.reason()));
-        if (snapshot.rendering().flatMap(Rendering::guard).isPresent() || !status.guard().holder().isEmpty()) {
+        // A removed workload has no spec.
+        boolean isGuarded = snapshot.rendering().isPresent()
+                ? snapshot.rendering().get().guard().isPresent()
+                : snapshot.observed().pods().stream().anyMatch(pod -> GuardedPod.isGuarded(pod.getSpec()));
+        if (isGuarded || !status.guard().holder().isEmpty()) {
             details.put("guarded", true);
         }
         details.putAll(GuardedStatus.details(status));

@@ -185,6 +185,19 @@ class RepairStepTest {
         assertThat(new Run(job).stopped()).isTrue();
     }
 
+    @Test
+    void aRunIsNotStoppedWhileItsJobCountsAPodThatTheLeaderHasYetToSee() {
+        model.pods.clear();
+        job.getMetadata().getAnnotations().put(Marks.STOP_REQUESTED, model.now.toString());
+        job.getSpec().setSuspend(true);
+        model.addCondition(job, "Suspended", "JobSuspended");
+
+        job.getStatus().setTerminating(1);
+        assertThat(new Run(job).finished()).isFalse();
+        job.getStatus().setTerminating(0);
+        assertThat(new Run(job).stopped()).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void besideASidecarTheMainContainerDecidesBetweenSuccessAndRetry(int exitCode) {

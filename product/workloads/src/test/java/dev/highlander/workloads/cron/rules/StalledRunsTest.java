@@ -2,6 +2,8 @@ package dev.highlander.workloads.cron.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.reconcile.internal.Deadlines;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.workloads.base.reasons.Fault;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -10,6 +12,7 @@ import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +48,23 @@ class StalledRunsTest {
         assertThat(overdue(model, Duration.ofSeconds(1))).isEmpty();
         model.now = model.now.plusSeconds(60);
         assertThat(overdue(model, Duration.ofSeconds(1))).isPresent();
+    }
+
+    @Test
+    void aClockThatIsSetBackDoesNotPostponeTheReport() {
+        CronModel model = running("schedule: '1 12 * * *'");
+        ManualTime time = new ManualTime();
+        Deadlines deadlines = Deadlines.monotonic(time);
+        Supplier<Optional<Fault>> overdue = () -> CronHealth.overdue(model.state().with(deadlines),
+                _ -> Optional.empty(), () -> Optional.of(Duration.ofMinutes(5)));
+        assertThat(overdue.get()).isEmpty();
+
+        time.advance(Duration.ofMinutes(59));
+        model.now = model.now.plus(Duration.ofMinutes(59)).minus(Duration.ofHours(2));
+        assertThat(overdue.get()).isEmpty();
+        time.advance(Duration.ofMinutes(1));
+        model.now = model.now.plusSeconds(60);
+        assertThat(overdue.get()).map(Fault::reason).contains("RunOverdue");
     }
 
     @Test
