@@ -198,8 +198,8 @@ crds:
   #    upgrade needs `kubectl apply --server-side -f` of that folder.
   keepCurrent: true
 fencing:
-  # -- Whether to install the admission policies that reject a deposed leader's writes (docs/libraries/fencing.md). They are cluster-wide:
-  #    the first release owns them, and later releases skip them. Needs Kubernetes 1.30; left out on older versions.
+  # -- Whether to install the admission policies that reject a deposed leader's writes (docs/libraries/fencing.md). They are cluster-wide;
+  #    a second release installs copies under names of its own. Needs Kubernetes 1.30; left out on older versions.
   enabled: true
 
 podDisruptionBudget:

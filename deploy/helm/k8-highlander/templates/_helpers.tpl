@@ -94,6 +94,28 @@ renders with the old chart's defaults, so the value is missing.
 {{- if ne (toString .) "false" }}yes{{ end }}
 {{- end }}
 
+{{/*
+The cluster-wide objects of a YAML stream, given as (list $ TEXT). They have the names of the files unless the cluster has those from somebody else.
+The release then installs copies under names of its own, so that it keeps them when the other is uninstalled.
+*/}}
+{{- define "k8-highlander.clusterWide" -}}
+{{- $names := "(?m)^( +(?:name|policyName): (?:[a-z.]+\\.highlander\\.plexobject\\.io|highlander-leases))\\b" }}
+---
+{{ regexReplaceAll $names (last .) (printf "${1}%s" (include "k8-highlander.copySuffix" .)) }}
+{{- end }}
+
+{{/* What the release appends to the names of those objects; nothing if it owns the first of them, or nobody does. */}}
+{{- define "k8-highlander.copySuffix" -}}
+{{- $release := (first .).Release }}
+{{- $object := regexSplit "\r?\n---\r?\n" (last .) 2 | first | fromYaml }}
+{{- with lookup $object.apiVersion $object.kind "" $object.metadata.name }}
+{{- $owner := dig "metadata" "annotations" dict . }}
+{{- if or (ne (get $owner "meta.helm.sh/release-namespace") $release.Namespace) (ne (get $owner "meta.helm.sh/release-name") $release.Name) -}}
+.{{ $release.Name }}.{{ $release.Namespace }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "k8-highlander.image" -}}
 {{- if .Values.image.digest }}{{ .Values.image.repository }}@{{ .Values.image.digest }}
 {{- else }}{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
@@ -303,6 +325,11 @@ of its own.
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The name of the immutable ConfigMap that does the same for `helm template` and Argo CD, which look nothing up. Given as (list $ GROUP). */}}
+{{- define "k8-highlander.namespacePin" -}}
+{{ include "k8-highlander.fullname" (first .) }}-namespace.{{ include "k8-highlander.namePart" (toString (last .).tenant) }}
 {{- end }}
 
 {{/* The `namespace` in the config.yaml of a ConfigMap, given as (list $ NAME); empty if there is no such file. */}}

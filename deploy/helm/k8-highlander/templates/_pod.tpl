@@ -87,6 +87,12 @@ spec:
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
+        # Nothing reads it. The key is missing if the tenant was installed with another namespace, so the container does not start.
+        - name: INSTALLED_NAMESPACE
+          valueFrom:
+            configMapKeyRef:
+              name: {{ include "k8-highlander.namespacePin" (list $root .group) }}
+              key: namespace.{{ .group.namespace }}
         - name: HIGHLANDER_LOG_LEVEL
           value: {{ $values.log.level | quote }}
         - name: HIGHLANDER_LOG_FORMAT

@@ -1,4 +1,16 @@
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
+---
+# The controllers start only if this has the key of their namespace. Controllers of two namespaces would each elect a leader, so uninstall to change it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "k8-highlander.namespacePin" (list $ $group) }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "k8-highlander.labels" $ | nindent 4 }}
+immutable: true
+data:
+  namespace.{{ $group.namespace }}: {{ $group.namespace | quote }}
 {{- if not $group.existingConfigMap }}
 ---
 apiVersion: v1

@@ -1,19 +1,8 @@
-{{- /* These objects are cluster-wide and have fixed names: the first release owns them, and later releases skip them. */}}
-{{- $release := printf "%s/%s" .Release.Namespace .Release.Name }}
-{{- range $part := list
-  (dict "value" (.Values.guard).admissionPolicy "file" "guard/agent-policy.yaml" "needs" "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy")
-  (dict "value" (.Values.guard).flowSchema "file" "guard/flow-schema.yaml" "needs" "flowcontrol.apiserver.k8s.io/v1/FlowSchema") }}
-{{- if include "k8-highlander.onByDefault" $part.value }}
-{{- range $text := regexSplit "\r?\n---\r?\n" (include "k8-highlander.file" (list $ $part.file)) -1 }}
-{{- if $.Capabilities.APIVersions.Has $part.needs }}
-{{- $object := fromYaml $text }}
-{{- $there := lookup $object.apiVersion $object.kind "" $object.metadata.name }}
-{{- $owner := printf "%s/%s" (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" $there) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there) }}
-{{- if or (not $there) (eq $owner $release) }}
----
-{{ $text }}
+{{- if and (include "k8-highlander.onByDefault" (.Values.guard).admissionPolicy) (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy") }}
+{{- range list "guard/agent-policy.yaml" "guard/label-policy.yaml" }}
+{{- include "k8-highlander.clusterWide" (list $ (include "k8-highlander.file" (list $ .))) }}
 {{- end }}
 {{- end }}
-{{- end }}
-{{- end }}
+{{- if and (include "k8-highlander.onByDefault" (.Values.guard).flowSchema) (.Capabilities.APIVersions.Has "flowcontrol.apiserver.k8s.io/v1/FlowSchema") }}
+{{- include "k8-highlander.clusterWide" (list . (include "k8-highlander.file" (list . "guard/flow-schema.yaml"))) }}
 {{- end }}

@@ -96,7 +96,7 @@ class ChartFilesTest {
             assertThat(release.manifest()).filteredOn(object -> object.getKind().equals("ValidatingAdmissionPolicy"))
                     .extracting(object -> object.getMetadata().getName().replace(".highlander.plexobject.io", ""))
                     .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard", "renewal.guard",
-                            "lease.guard", "packaged-k8-highlander.packaged.volumes",
+                            "lease.guard", "label.guard", "packaged-k8-highlander.packaged.volumes",
                             "packaged-k8-highlander-webhook.packaged",
                             "packaged-k8-highlander.packaged.ca-bundle");
             assertThat(release.manifest()).extracting(GenericKubernetesResource::getKind).contains("FlowSchema",

@@ -17,6 +17,7 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
@@ -298,11 +299,14 @@ class ChartTest {
         Path file = Files.writeString(folder.resolve("config.yaml"), config(release).getData().get("config.yaml"));
         Map<String, String> environment = new LinkedHashMap<>();
         for (EnvVar variable : template(release).getSpec().getContainers().getFirst().getEnv()) {
-            environment.put(variable.getName(), variable.getValueFrom() == null
-                    ? variable.getValue()
-                    : variable.getValueFrom().getFieldRef() != null
-                            ? "pod-0"
-                            : value(release, variable.getValueFrom().getSecretKeyRef()));
+            EnvVarSource source = variable.getValueFrom();
+            if (source == null) {
+                environment.put(variable.getName(), variable.getValue());
+            } else if (source.getFieldRef() != null) {
+                environment.put(variable.getName(), "pod-0");
+            } else if (source.getSecretKeyRef() != null) {
+                environment.put(variable.getName(), value(release, source.getSecretKeyRef()));
+            }
         }
         return ConfigReader.load(new ConfigSources(Optional.of(file), environment, Map.of(), "host"));
     }

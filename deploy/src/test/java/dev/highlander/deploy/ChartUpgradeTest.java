@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,6 +93,34 @@ class ChartUpgradeTest {
         } finally {
             release.uninstall();
         }
+    }
+
+    /** {@code helm template} and Argo CD apply a rendering that has looked nothing up. */
+    @Test
+    void controllersThatAreRenderedForAnotherNamespaceCannotStart() {
+        Map<String, String> values = Map.of("tenant", "shop", "namespace", "system");
+        List<GenericKubernetesResource> moved = HelmRelease.objects(freshManifest(values));
+        HelmRelease release = HelmRelease.install(cluster, "release", "system", Map.of("tenant", "shop"));
+        try {
+            Map<String, String> needed = requiredKey(moved);
+            var pin = cluster.client().configMaps().inNamespace("system").withName(needed.get("name"));
+            assertThat(pin.require().getData()).containsKey(requiredKey(release.manifest()).get("key"));
+
+            assertThat(moved).filteredOn(object -> object.getMetadata().getName().equals(needed.get("name")))
+                    .singleElement().satisfies(object -> assertThatThrownBy(
+                            () -> cluster.client().resource(object).forceConflicts().serverSideApply())
+                            .hasMessageContaining("immutable"));
+            assertThat(pin.require().getData()).doesNotContainKey(needed.get("key"));
+        } finally {
+            release.uninstall();
+        }
+    }
+
+    /** The name and key of the ConfigMap's entry without which the controllers' container does not start. */
+    private static Map<String, String> requiredKey(List<GenericKubernetesResource> manifest) {
+        GenericKubernetesResource controllers = manifest.stream()
+                .filter(object -> object.getKind().equals("Deployment")).findFirst().orElseThrow();
+        return controllers.get("spec", "template", "spec", "containers", 0, "env", 1, "valueFrom", "configMapKeyRef");
     }
 
     private static String freshManifest(Map<String, String> values) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
@@ -43,19 +44,36 @@ class GuardPoliciesTest {
     }
 
     @Test
-    void theFirstReleaseHasThemAndTheNextUpgradeOfAnotherTakesThemOver() {
+    void aSecondReleaseKeepsItsPoliciesWhenTheFirstIsUninstalled() {
         try (TestCluster shared = TestCluster.start()) {
             HelmRelease first = HelmRelease.install(shared, "first", "first", Map.of("tenant", "a"));
             HelmRelease second = HelmRelease.install(shared, "second", "second", Map.of("tenant", "b"));
             first.upgrade(Map.of());
             second.upgrade(Map.of());
-            assertThat(guardKinds(first)).hasSize(10);
-            assertThat(guardKinds(second)).isEmpty();
+            assertThat(guardKinds(first)).hasSize(12).isEqualTo(guardKinds(second));
 
             first.uninstall();
-            second.upgrade(Map.of());
 
-            assertThat(guardKinds(second)).hasSize(10);
+            assertThat(boundPolicies(shared)).contains("epoch", "fence", "agent.guard", "token.guard", "label.guard");
+            assertThat(shared.client().flowControl().v1().flowSchema().withName("highlander-leases.second.second")
+                    .require().getSpec().getPriorityLevelConfiguration().getName())
+                    .isEqualTo("highlander-leases.second.second");
+            second.upgrade(Map.of());
+            assertThat(boundPolicies(shared)).contains("epoch", "fence", "agent.guard", "token.guard", "label.guard");
+            assertThat(second.manifestText()).doesNotContain(".io.second.second");
+        }
+    }
+
+    @Test
+    void aLabelledPodIsRejectedWhereNoWebhookGuardsIt() {
+        try (TestCluster own = TestCluster.start()) {
+            HelmRelease.install(own, "plain", "plain", Map.of("guard.label.enabled", "false"));
+            Pod labelled = new PodBuilder().withNewMetadata().withGenerateName("db-").withNamespace("default")
+                    .addToLabels("highlander.plexobject.io/guard", "true").endMetadata().withNewSpec().addNewContainer()
+                    .withName("main").withImage("db").endContainer().endSpec().build();
+
+            assertThatThrownBy(() -> own.client().resource(labelled).create())
+                    .hasMessageContainingAll("must be guarded", "highlander inject");
         }
     }
 
@@ -240,9 +258,18 @@ class GuardPoliciesTest {
                 .endVolume().endSpec().build()).create();
     }
 
+    /** The short names of the policies that exist and have a binding. */
+    private static List<String> boundPolicies(TestCluster cluster) {
+        var admission = cluster.client().admissionRegistration().v1();
+        return admission.validatingAdmissionPolicyBindings().list().getItems().stream()
+                .map(binding -> binding.getSpec().getPolicyName())
+                .filter(name -> admission.validatingAdmissionPolicies().withName(name).get() != null)
+                .map(name -> name.replaceFirst("\\.highlander\\.plexobject\\.io.*", "")).toList();
+    }
+
     private static List<String> guardKinds(HelmRelease release) {
         return release.manifest().stream()
-                .filter(object -> object.getMetadata().getName().matches("highlander-leases|\\w+\\.guard\\..*"))
+                .filter(object -> object.getMetadata().getName().matches("highlander-leases.*|\\w+\\.guard\\..*"))
                 .map(object -> object.getKind()).toList();
     }
 }

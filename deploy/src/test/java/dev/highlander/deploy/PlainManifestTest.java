@@ -26,6 +26,9 @@ class PlainManifestTest {
     private static final Pattern OF_HELM = Pattern.compile(
             "# Source: .*| +(helm.sh/chart|app.kubernetes.io/managed-by|app.kubernetes.io/version|checksum/settings): .*"
                     + "| +# Workloads are reloaded at run time.*|\\s*");
+    /** It pins the chart's value {@code namespace}, which a file of the user's replaces here. */
+    private static final Pattern NAMESPACE_PIN = Pattern.compile("(?s)# The controllers start only if.*?---\\n"
+            + "| +# Nothing reads it\\..*?key: namespace\\.default\\n");
 
     @Test
     void plainManifestMatchesRenderedChart() throws Exception {
@@ -34,7 +37,7 @@ class PlainManifestTest {
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",
                             "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false",
                             "guard.label.enabled", "false", "rbac.keepStatusRole", "false"));
-            String text = HEAD + release.manifestText().lines().filter(line -> !OF_HELM.matcher(line).matches())
+            String text = HEAD + NAMESPACE_PIN.matcher(release.manifestText()).replaceAll("").lines().filter(line -> !OF_HELM.matcher(line).matches())
                     .collect(Collectors.joining("\n", "", "\n"));
             if ("write".equals(System.getProperty("highlander.deploy"))) {
                 Files.writeString(FILE, text);
