@@ -18,6 +18,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URL;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -114,14 +115,14 @@ public final class Notifications implements AutoCloseable {
         private final Proxies proxies = new Proxies(System.getenv());
 
         @Override
-        public List<Proxy> select(URI url) {
-            int defaultPort = url.getScheme().equals("https") ? 443 : 80;
+        public List<Proxy> select(URI target) {
             try {
-                return List.of(
-                        proxies.select(url.getScheme(), url.getHost(), url.getPort() < 0 ? defaultPort : url.getPort())
-                                .map(proxy -> new Proxy(Proxy.Type.HTTP,
-                                        InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())))
-                                .orElse(Proxy.NO_PROXY));
+                URL url = target.toURL(); // a URI has no host if that has an underscore
+                int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+                return List.of(proxies.select(url.getProtocol(), url.getHost(), port)
+                        .map(proxy -> new Proxy(Proxy.Type.HTTP,
+                                InetSocketAddress.createUnresolved(proxy.getHost(), proxy.getPort())))
+                        .orElse(Proxy.NO_PROXY));
             } catch (IOException e) {
                 LOG.warn("cannot choose a proxy error=\"{}\"", e.getMessage());
                 throw new UncheckedIOException(e);

@@ -1,10 +1,11 @@
 package dev.highlander.workloads.report.notify;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The result of one request.
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  */
 record Delivery(Status status, String error, long retryAfter) {
     static final Delivery SUCCESS = new Delivery(Status.DELIVERED, "", 0);
-    private static final Pattern DISCORD_DELAY = Pattern.compile("\"retry_after\"\\s*:\\s*([0-9.]+)");
+    private static final JsonMapper JSON = new JsonMapper();
     private static final long MAX_DELAY = Duration.ofHours(1).toSeconds();
 
     enum Status {
@@ -35,10 +36,19 @@ record Delivery(Status status, String error, long retryAfter) {
         // A revoked webhook of Slack or Discord never returns. Elsewhere, a 404 may come from a proxy during a rollout.
         boolean revoked = (format == MessageFormat.slack || format == MessageFormat.discord)
                 && List.of(401, 403, 404, 410).contains(code);
-        long delay = retryAfter.or(() -> DISCORD_DELAY.matcher(body).results().findFirst().map(match -> match.group(1)))
+        long delay = retryAfter.or(() -> delayInBody(body))
                 .filter(text -> text.matches("[0-9]+(\\.[0-9]+)?"))
                 .map(text -> (long) Math.ceil(Double.parseDouble(text))).orElse(0L);
         return new Delivery(revoked || List.of(400, 413, 422).contains(code) ? Status.REJECTED : Status.RETRY,
                 "HTTP " + code + (code / 100 == 3 ? "; redirects are not followed" : ""), Math.min(delay, MAX_DELAY));
+    }
+
+    /** Discord's field. Other receivers' errors need not be JSON. */
+    private static Optional<String> delayInBody(String body) {
+        try {
+            return Optional.of(JSON.readTree(body).path("retry_after").asText());
+        } catch (JsonProcessingException _) {
+            return Optional.empty();
+        }
     }
 }

@@ -13,6 +13,10 @@ import jakarta.mail.Transport;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
@@ -32,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 record Mailer(Mail mail, Map<String, String> environment) {
     private static final int MAX_BODY = 64 * 1024;
     private static final int MAX_REPLY = 200;
+    private static final Pattern FULL_NAME = Pattern.compile("(?i)(?!localhost\\.)([a-z0-9-]+\\.)+[a-z][a-z0-9-]*");
 
     /** Throws if the password or the CA certificates cannot be read. */
     void checkFiles() throws IOException {
@@ -68,6 +74,7 @@ record Mailer(Mail mail, Map<String, String> environment) {
     private Properties properties(Duration connectTimeout, Duration replyTimeout) throws IOException {
         Properties properties = new Properties();
         properties.put("mail.from", mail.from());
+        properties.put("mail.smtp.localhost", greeting());
         properties.put("mail.smtp.starttls.enable", mail.encryption() == Encryption.starttls);
         properties.put("mail.smtp.starttls.required", mail.encryption() == Encryption.starttls);
         properties.put("mail.smtp.ssl.enable", mail.encryption() == Encryption.tls);
@@ -82,6 +89,27 @@ record Mailer(Mail mail, Map<String, String> environment) {
         properties.put("mail.smtp.timeout", Long.toString(replyTimeout.toMillis()));
         properties.put("mail.smtp.writetimeout", Long.toString(replyTimeout.toMillis()));
         return properties;
+    }
+
+    /** RFC 5321, section 4.1.4: this machine's full name, or else its address. Strict relays refuse the short name, which the library would send. */
+    private String greeting() throws IOException {
+        // Connecting such a socket sends nothing, and chooses the address from which the server is reached.
+        try (DatagramSocket route = new DatagramSocket()) {
+            route.connect(new InetSocketAddress(InetAddress.getByName(mail.host()), port()));
+            InetAddress own = route.getLocalAddress();
+            String name = own.getCanonicalHostName();
+            if (FULL_NAME.matcher(name).matches()) {
+                return name;
+            }
+            return "[" + (own instanceof Inet6Address ? "IPv6:" : "") + own.getHostAddress().replaceFirst("%.*", "")
+                    + "]";
+        } catch (IOException e) {
+            throw new IOException(cannotConnect(), e);
+        }
+    }
+
+    private String cannotConnect() {
+        return "cannot connect to " + mail.host() + ":" + port() + "; check the host, the port and the network policy";
     }
 
     private SSLSocketFactory socketFactory() throws IOException {
@@ -142,7 +170,7 @@ record Mailer(Mail mail, Map<String, String> environment) {
             return server + " rejected the login; check username and passwordFile, and that it offers PLAIN or LOGIN";
         }
         if (error instanceof MailConnectException) {
-            return "cannot connect to " + server + "; check the host, the port and the network policy";
+            return cannotConnect();
         }
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof SMTPAddressFailedException failed) {

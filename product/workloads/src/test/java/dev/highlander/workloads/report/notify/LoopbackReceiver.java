@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -61,19 +62,29 @@ public final class LoopbackReceiver implements AutoCloseable {
         return sender(timeout, "http://console/");
     }
 
+    /** Sends to another server's URL, with this receiver as the proxy. */
+    Sender proxiedSender(String origin) throws InvalidConfigException {
+        return sender(Duration.ofMinutes(1), "", origin, ProxySelector.of(server.getAddress()));
+    }
+
     Sender sender(Duration timeout, String ownConsole) throws InvalidConfigException {
+        return sender(timeout, ownConsole, "http://user:secret@127.0.0.1:" + server.getAddress().getPort(),
+                HttpClient.Builder.NO_PROXY);
+    }
+
+    private Sender sender(Duration timeout, String ownConsole, String origin, ProxySelector proxy)
+            throws InvalidConfigException {
         StringBuilder yaml = new StringBuilder("notifications:\n  receivers:\n");
         Map<String, String> urls = new HashMap<>();
         for (MessageFormat format : EnumSet.complementOf(EnumSet.of(MessageFormat.mail))) {
             yaml.append("    - {name: %1$s, format: %1$s, urlEnv: %1$s%2$s}\n".formatted(format,
                     format == MessageFormat.ping ? ", workloads: [backup]" : ""));
-            urls.put(format.name(),
-                    "http://user:secret@127.0.0.1:" + server.getAddress().getPort() + "/" + format + "?key=secret");
+            urls.put(format.name(), origin + "/" + format + "?key=secret");
         }
         return new Sender(
                 ConfigReader.read("config.yaml", yaml.toString(),
                         new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host")).config(),
-                ownConsole, () -> "one", urls, HttpClient.Builder.NO_PROXY, timeout);
+                ownConsole, () -> "one", urls, proxy, timeout);
     }
 
     public List<Request> to(String receiver) {

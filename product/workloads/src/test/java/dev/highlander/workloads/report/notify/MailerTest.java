@@ -1,5 +1,6 @@
 package dev.highlander.workloads.report.notify;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,6 +92,15 @@ class MailerTest {
         assertThat(delivery.error()).contains("TLS");
         assertThat(logins).isEmpty();
         assertThat(received).isEmpty();
+    }
+
+    @Test
+    void theGreetingHasAFullNameOrAnAddress() throws Exception {
+        start(Encryption.starttls, "127.0.0.1");
+        assertThat(send(Encryption.starttls, PASSWORD, OPS)).isEqualTo(Delivery.SUCCESS);
+
+        assertThat(new String(received.getFirst(), UTF_8))
+                .containsPattern("^Received: from (\\[127\\.0\\.0\\.1]|[-\\w.]+\\.[a-zA-Z][-\\w]*) ");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.highlander.resources.config.NotificationConfig.MessageFormat;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,7 @@ class SenderTest {
 
     @ParameterizedTest
     @CsvSource({"json,500,RETRY,0", "slack,429,RETRY,90", "json,307,RETRY,0", "json,404,RETRY,0",
-        "discord,404,REJECTED,0", "ntfy,400,REJECTED,0"})
+        "discord,404,REJECTED,0", "ntfy,400,REJECTED,0", "slack,401,REJECTED,0", "json,407,RETRY,0"})
     void anErrorNamesTheStatusButNotTheUrl(MessageFormat format, int code, Delivery.Status status, long delay) {
         hook.status = code;
         Delivery delivery = sender.send(receiver(format), List.of(FAILED));
@@ -67,6 +68,26 @@ class SenderTest {
         assertThat(delivery).returns(status, Delivery::status).returns(delay, Delivery::retryAfter);
         assertThat(delivery.error()).contains("HTTP " + code).doesNotContain("secret");
         assertThat(hook.requests).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"token, token:", "user:, user:", "us%40er:p%3A+w%C3%A9, us@er:p:+wé"})
+    void theCredentialsOfAUrlAreSentWithAColon(String userInfo, String login) throws Exception {
+        try (Sender proxied = hook.proxiedSender("http://" + userInfo + "@hook.test")) {
+            assertThat(proxied.test(receiver(MessageFormat.json), Instant.EPOCH)).isEmpty();
+        }
+        assertThat(hook.requests.getFirst().headers()).containsEntry("Authorization",
+                List.of("Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8))));
+    }
+
+    @Test
+    void aHostNameMayHaveAnUnderscore() throws Exception {
+        try (Sender proxied = hook.proxiedSender("http://user:secret@shop_hook_1.test:8080")) {
+            assertThat(proxied.test(receiver(MessageFormat.json), Instant.EPOCH)).isEmpty();
+        }
+        assertThat(hook.requests.getFirst().uri()).isEqualTo("http://shop_hook_1.test:8080/json?key=secret");
+        assertThat(hook.requests.getFirst().headers()).containsEntry("Host", List.of("shop_hook_1.test:8080"))
+                .containsEntry("Authorization", List.of("Basic dXNlcjpzZWNyZXQ="));
     }
 
     @Test
@@ -87,7 +108,8 @@ class SenderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "secret", "ftp://localhost/secret", "http://localhost/a secret"})
+    @ValueSource(strings = {"", "secret", "ftp://localhost/secret", "http://localhost/a secret", "http:///secret",
+        "http://localhost:secret/", "http://localhost:99999/secret"})
     void anInvalidUrlIsNotQuoted(String url) {
         assertThat(Sender.check(receiver(MessageFormat.json), Map.of("json", url)).orElseThrow())
                 .contains("the variable json").doesNotContain("secret");
