@@ -3,6 +3,7 @@ package dev.highlander.reconcile.informer;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.Version;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +54,17 @@ public final class Informers implements AutoCloseable {
     }
 
     private Informers(Supplier<BooleanSupplier> resyncTimers, UnaryOperator<ResourceQuery> scope) {
+        requireFabric8(Version.clientVersion());
         this.resyncTimers = resyncTimers;
         this.scope = scope;
+    }
+
+    /** Informers decode fabric8's model with Jackson 2, and from version 8 on that model is made for Jackson 3. */
+    static void requireFabric8(String version) {
+        if (!version.matches("[67]\\..*")) {
+            throw new IllegalStateException("Highlander's informers, shard workers and operators need fabric8 7, but"
+                    + " the class path has " + version + "; import io.fabric8:kubernetes-client-bom in version 7");
+        }
     }
 
     /** Creates a factory whose informers watch one namespace, unless they name another. */
