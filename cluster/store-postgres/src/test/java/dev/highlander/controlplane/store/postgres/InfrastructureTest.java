@@ -30,9 +30,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an unreachable standby, silently dropped connections and a connection pooler. */
-@Tag("long")
+@Tag("integration")
 class InfrastructureTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -70,6 +72,7 @@ class InfrastructureTest {
     }
 
     @Test
+    @Tag("long")
     void withAStatementTimeoutAndNoStandbyAWriteIsNeitherAcknowledgedNorShown() {
         String database = databaseWithStatementTimeout();
         try (Store store = open(database, server.port())) {
@@ -83,6 +86,7 @@ class InfrastructureTest {
     }
 
     @Test
+    @Tag("long")
     void norIsItAcknowledgedBehindPgBouncerWhereTheTimeoutCancelsTheWait(@TempDir Path folder) throws IOException {
         String database = databaseWithStatementTimeout();
         try (PgBouncer pooler = new PgBouncer(server, folder); Store store = open(database, pooler.port())) {
@@ -94,15 +98,16 @@ class InfrastructureTest {
         }
     }
 
-    @Test
-    void aWriteWhoseBackendIsEndedIsAcknowledgedOnlyWhenTheStandbyIsBack() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"pg_terminate_backend", "pg_cancel_backend"})
+    void aWriteWhoseWaitIsEndedIsAcknowledgedOnlyWhenTheStandbyIsBack(String function) throws Exception {
         String database = server.database();
         try (Store store = server.open(database, config -> config.answerTimeout(LONG).patience(LONG),
                 StoreOptions.defaults())) {
             CompletableFuture<Outcome> write;
             try (AbsentStandby standby = new AbsentStandby(server)) {
                 write = create(store, "a");
-                standby.interrupt(database, "pg_terminate_backend");
+                standby.interrupt(database, function);
                 await("the batch is visible, and its confirmation waits").atMost(LONG)
                         .until(() -> store.latest().revision().value() == 1 && standby.waiting(database) == 1);
                 assertThat(write).isNotDone();
@@ -112,6 +117,7 @@ class InfrastructureTest {
     }
 
     @Test
+    @Tag("long")
     void twoServersWorkBehindPgBouncerInASchemaOfTheSearchPath(@TempDir Path folder) throws Exception {
         String database = server.emptyDatabase();
         try (PgBouncer pooler = new PgBouncer(server, folder)) {
@@ -137,6 +143,7 @@ class InfrastructureTest {
     }
 
     @Test
+    @Tag("long")
     void aWriteLargerThanTheSocketsBuffersDoesNotHangOnADeadConnection() throws Exception {
         try (FaultProxy proxy = new FaultProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
                 Store store = open(server.database(), proxy.port())) {

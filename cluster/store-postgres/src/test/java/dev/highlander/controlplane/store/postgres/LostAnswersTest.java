@@ -70,6 +70,28 @@ class LostAnswersTest {
         assertThat(logged()).isEqualTo(5);
     }
 
+    /** The first request may reach the log only after the check that precedes its repetition, so that check proves nothing about it. */
+    @Test
+    void aRepeatedAppendIsNotAcknowledgedUntilTheStandbyHasConfirmedItAfterwards() {
+        server.execute(database, """
+                create sequence confirmations;
+                create function confirm_once() returns trigger language plpgsql as $$ begin
+                  if nextval('confirmations') > 1 then raise exception 'the standby is away'; end if;
+                  return new;
+                end $$;
+                create trigger confirm_once before insert on highlander_snapshot_parts
+                  for each row execute function confirm_once()""");
+        proxy.silence(Direction.TO_CLIENT);
+        CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));
+        await().until(() -> logged() == 2);
+
+        proxy.reset();
+        proxy.silence();
+
+        assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS))
+                .hasMessageContaining("it is not known whether the change was kept");
+    }
+
     @Test
     void timedOutCommitReportsUnknownOutcome() throws Exception {
         proxy.silence(Direction.TO_CLIENT);

@@ -93,6 +93,16 @@ class DamageTest {
     }
 
     @Test
+    void aMissingSegmentIsFoundOutAlsoIfTheNextOneIsStillEmpty() throws Exception {
+        write(30);
+        String newest = volume.names().stream().filter(FileHeader.Kind.SEGMENT::names).toList().getLast();
+        Journal.newSegment(volume, world.acknowledged().revision().next()).close();
+        volume.delete(newest);
+
+        assertThatThrownBy(() -> CrashWorld.start(volume)).hasMessageContaining("but the files before it end with");
+    }
+
+    @Test
     void damageAtTheEndOfASegmentThatIsNotTheLastIsFoundOut() throws Exception {
         write(30);
         List<Revision> segments = SnapshotTaker.revisions(volume.names(), FileHeader.Kind.SEGMENT);
@@ -101,6 +111,7 @@ class DamageTest {
         content[startOfLastFrame(content) + Frame.HEADER] ^= 1;
         volume.replace(name, content);
 
+        assertThat(JournalReader.read(volume).damage()).contains(name);
         assertThatThrownBy(() -> CrashWorld.start(volume)).isInstanceOf(StoreException.class)
                 .hasMessageContaining(name);
     }
@@ -121,6 +132,40 @@ class DamageTest {
                     .containsExactly(snapshots.getFirst());
             world.assertFound(CrashWorld.start(damaged), "byte " + i + ", started again");
         }
+    }
+
+    @Test
+    void aSnapshotUnderAnotherRevisionsNameIsPassedOver() throws Exception {
+        write(200);
+        List<String> snapshots = volume.names().stream().filter(FileHeader.Kind.SNAPSHOT::names).toList();
+        volume.replace(snapshots.getLast(), volume.content(snapshots.getFirst()));
+
+        world.assertFound(CrashWorld.start(volume), "the older snapshot under both names");
+        assertThat(volume.names()).contains(snapshots.getLast() + ".damaged");
+    }
+
+    @Test
+    void aSnapshotThatLacksAWholeFrameIsPassedOver() throws Exception {
+        write(200);
+        String newest = volume.names().stream().filter(FileHeader.Kind.SNAPSHOT::names).toList().getLast();
+        byte[] content = volume.content(newest);
+        int trailer = FileHeader.SIZE + Frame.HEADER + ByteBuffer.wrap(content).getInt(FileHeader.SIZE + 4);
+        volume.replace(newest, ByteBuffer.allocate(FileHeader.SIZE + content.length - trailer)
+                .put(content, 0, FileHeader.SIZE).put(content, trailer, content.length - trailer).array());
+
+        world.assertFound(CrashWorld.start(volume), "only the header and the trailer");
+    }
+
+    @Test
+    void aCheckReportsDamageBeforeTheLastBatchButNoTornWrite() throws Exception {
+        byte[] content = volume.content(FIRST);
+        content[startOfLastFrame(content) + Frame.HEADER] ^= 1;
+        volume.replace(FIRST, content);
+        assertThat(JournalReader.read(volume).damage()).isNull();
+
+        content[FileHeader.SIZE + Frame.HEADER] ^= 1;
+        volume.replace(FIRST, content);
+        assertThat(JournalReader.read(volume).damage()).contains("offset 32");
     }
 
     @Test
