@@ -59,6 +59,12 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The gate, which supervises host programs. -->
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-guard</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- A real gRPC server for the probes. -->
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>

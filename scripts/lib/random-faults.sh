@@ -102,8 +102,6 @@ disturb() { # SECONDS SERVER PID KILL|STOP
 
 fault_kill_up() { disturb "$1" "$2" "$(find_part "$2" up)" KILL; }
 fault_freeze_up() { disturb "$1" "$2" "$(find_part "$2" up)" STOP; }
-fault_kill_agent() { disturb "$1" "$2" "$(find_part "$2" agent)" KILL; }
-fault_freeze_agent() { disturb "$1" "$2" "$(find_part "$2" agent)" STOP; }
 
 disturb_program() { # SECONDS PROGRAM KILL|STOP
   local server
@@ -141,6 +139,9 @@ command_suspend() {
 }
 
 command_restart() { order "$3" restart "$2" || true; }
+command_force_delete() {
+  shell "$3" "kubectl get pods -o name | grep '^pod/$2-' | xargs -r timeout 30 kubectl delete --force --grace-period=0" || true
+}
 command_run() { order "$3" run "$2" --set "ORDER=$4" || true; }
 
 # `up` notices the file by itself. A server without power misses the deployment.
@@ -180,7 +181,7 @@ deploy_to_some() { # RELEASE
 
 act_at_random() { # NUMBER
   local kind server typed_on program worker job peer seconds=$((RANDOM % 36 + 5))
-  pick kind power cut one_way_cut database full_disk {kill,freeze}_{up,agent,program} drain deploy deploy rollback restart suspend run pause
+  pick kind power cut one_way_cut database full_disk {kill,freeze}_{up,program} force_delete drain deploy deploy rollback restart suspend run pause
   pick server "${servers[@]}"
   pick typed_on "${servers[@]}"
   pick worker "${random_workers[@]}"
@@ -192,12 +193,12 @@ act_at_random() { # NUMBER
     power | cut) act fault "$kind" "link-$server" $seconds "$server" ;;
     one_way_cut) act fault "$kind" "$kind-$server" $seconds "$server" "$peer" ;;
     database) act fault "$kind" "$kind" $seconds database ;;
-    full_disk | *_up | *_agent) act fault "$kind" "$kind-$server" $seconds "$server" ;;
+    full_disk | *_up) act fault "$kind" "$kind-$server" $seconds "$server" ;;
     *_program) act fault "$kind" "$kind-$program" $seconds "$program" ;;
     drain) act command "$kind" "$kind" $((seconds / 2)) "$server" "$typed_on" ;;
     deploy) deploy_to_some $(($1 + 1)) ;;
     rollback) deploy_to_some "$previous_release" ;;
-    restart) act command "$kind" "$kind-$worker" 0 "$worker" "$typed_on" ;;
+    restart | force_delete) act command "$kind" "$kind-$worker" 0 "$worker" "$typed_on" ;;
     suspend) act command "$kind" "$kind-$program" $seconds "$program" "$typed_on" ;;
     run) act command "$kind" "$kind-$1" 0 "$job" "$typed_on" "$1" ;;
     # Overlapping faults may stop a program with failover. After a pause, the next fault is alone and may not.

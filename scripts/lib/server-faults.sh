@@ -113,15 +113,14 @@ promote_lagging_standby() {
 }
 
 # Prints the process's id inside its machine.
-find_part() { # SERVER gate|agent|up
+find_part() { # SERVER gate|up
   case $2 in
     gate) shell "$1" 'ps -o ppid= -p "$(pgrep -u www-data -x worker)"' ;;
-    agent) shell "$1" 'pgrep -P "$(pgrep -x agent-keeper)"' ;;
     up) shell "$1" 'systemctl show -P MainPID highlander-up' ;;
   esac
 }
 
-kill_during_cut() { # gate|agent|up
+kill_during_cut() { # gate|up
   local server pid
   server=$(holder)
   pid=$(find_part "$server" "$1")
@@ -136,7 +135,7 @@ kill_during_cut() { # gate|agent|up
 inject_disasters() {
   local part
   undisturbed promote_lagging_standby
-  for part in gate agent up; do kill_during_cut $part; done
+  for part in gate up; do kill_during_cut $part; done
   lose_all_power
   await_next_run
 }

@@ -20,20 +20,17 @@ heap() {
   [ "${1:-}" != up ] || fit_programs "$@"
 }
 
-# Raises the maximum heap to about twice what up keeps at its limits of host programs, but not above half the memory.
-# The defaults are those of ProgramLimits.
+# Raises the maximum heap to about twice what up keeps at its limit of host programs, but not above half the memory.
+# The default is that of ProgramLimits.
 fit_programs() {
-  programs=1000 failover=300 previous=
+  programs=1000 previous=
   for word; do
-    case $previous in --max-programs | --max-failover-programs) word=$previous=$word ;; esac
+    [ "$previous" != --max-programs ] || word=$previous=$word
     previous=$word
     case ${word#*=} in '' | 0* | *[!0-9]* | ???????*) continue ;; esac # up itself refuses a bad number
-    case $word in
-      --max-programs=*) programs=${word#*=} ;;
-      --max-failover-programs=*) failover=${word#*=} ;;
-    esac
+    case $word in --max-programs=*) programs=${word#*=} ;; esac
   done
-  wanted=$((128 + programs / 5 + failover * 2))
+  wanted=$((128 + programs * 4 / 5))
   [ $wanted -le $((kib / 2048)) ] || wanted=$((kib / 2048))
   [ $mib -ge $wanted ] || mib=$wanted
 }

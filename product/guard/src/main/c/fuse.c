@@ -11,18 +11,19 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-enum { MOST_TARGETS = 4096, SPARE_DESCRIPTORS = 64, NAME_SIZE = ID_LENGTH + 8 };
+enum { SPARE_DESCRIPTORS = 64, NAME_SIZE = ID_LENGTH + 8 };
 
 // A descriptor is reused and never closed: before Linux 5.6, closing any end of a pipe signals the others.
 static struct connection {
-    int fd;
+    int fd, shared_fd;
     pid_t target;
     uid_t user;
     bool in_use;
 } connections[MOST_TARGETS];
 static int connection_count, capacity;
 
-static int fuse_directory, reader;
+static int fuse_directory, reader, writer = -1;
+static const char *shared_name;
 static char fuse_name[NAME_SIZE];
 static struct rlimit original_limit;
 // Root of a user namespace has no privilege in the kernel's check, so it connects each process as that process's user.
@@ -33,7 +34,7 @@ static void name_fuse(char *name, const char *gate) {
     snprintf(name, NAME_SIZE, "fuse-%s", gate);
 }
 
-int fuse_open(int directory, const char *gate) {
+int fuse_open(int directory, const char *gate, int descriptors) {
     fuse_directory = directory;
     name_fuse(fuse_name, gate);
     reader = fifo_create(directory, fuse_name, 0622, O_RDONLY);
@@ -41,23 +42,28 @@ int fuse_open(int directory, const char *gate) {
     if (getrlimit(RLIMIT_NOFILE, &original_limit) != 0) {
         fail("cannot read the limit on open files: %m");
     }
-    rlim_t wanted = MOST_TARGETS + SPARE_DESCRIPTORS;
+    rlim_t wanted = (rlim_t)descriptors + SPARE_DESCRIPTORS;
     struct rlimit limit = {original_limit.rlim_max < wanted ? original_limit.rlim_max : wanted, original_limit.rlim_max};
     capacity = (int)limit.rlim_cur - SPARE_DESCRIPTORS;
     if (capacity < 2) {
         fail("the limit on open files is %d, expected at least %d", (int)limit.rlim_cur, SPARE_DESCRIPTORS + 2);
     }
     // Linux releases the files of a dying process from the highest descriptor down. So the write end goes while the read ends are still connected.
-    int writer = openat(directory, fuse_name, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
-    if (writer < 0 || setrlimit(RLIMIT_NOFILE, &limit) != 0 || fcntl(writer, F_DUPFD_CLOEXEC, (int)limit.rlim_cur - 1) < 0) {
+    int low = openat(directory, fuse_name, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+    if (low < 0 || setrlimit(RLIMIT_NOFILE, &limit) != 0 || (writer = fcntl(low, F_DUPFD_CLOEXEC, (int)limit.rlim_cur - 1)) < 0) {
         fail("cannot open the fuse: %m");
     }
-    close(writer);
+    close(low);
 
     char map[128];
     connects_as_owner =
         geteuid() == 0 && read_file(AT_FDCWD, "/proc/self/uid_map", map, sizeof map) > 0 && strstr(map, "4294967295") == NULL;
     return reader;
+}
+
+void fuse_share(const char *name) {
+    shared_name = name;
+    capacity /= 2;
 }
 
 static struct connection *free_connection(void) {
@@ -73,8 +79,14 @@ static struct connection *free_connection(void) {
     if (fd < 0) {
         return NULL;
     }
-    connections[connection_count].fd = fd;
+    // Also for writing: while a FIFO has no write end, the closing of any read end signals the others.
+    int shared_fd = shared_name == NULL ? -1 : openat(fuse_directory, shared_name, O_RDWR | O_CLOEXEC | O_NONBLOCK);
+    connections[connection_count] = (struct connection){.fd = fd, .shared_fd = shared_fd};
     return &connections[connection_count++];
+}
+
+static bool arm(int fd, pid_t target) {
+    return fcntl(fd, F_SETSIG, SIGKILL) == 0 && fcntl(fd, F_SETOWN, target) == 0 && fcntl(fd, F_SETFL, O_ASYNC | O_NONBLOCK) == 0;
 }
 
 static bool connect_as(pid_t target, uid_t user) {
@@ -91,10 +103,9 @@ static bool connect_as(pid_t target, uid_t user) {
     if (connection == NULL && (connection = free_connection()) == NULL) {
         return false;
     }
-    *connection = (struct connection){connection->fd, target, user, true};
+    *connection = (struct connection){connection->fd, connection->shared_fd, target, user, true};
     bool switched = user != 0 && tree_become(user);
-    bool connected = fcntl(connection->fd, F_SETSIG, SIGKILL) == 0 && fcntl(connection->fd, F_SETOWN, target) == 0
-                     && fcntl(connection->fd, F_SETFL, O_ASYNC | O_NONBLOCK) == 0;
+    bool connected = arm(connection->fd, target) && (shared_name == NULL || arm(connection->shared_fd, target));
     if (switched) {
         tree_become(0);
     }
@@ -133,6 +144,7 @@ bool fuse_connect_all(void) {
 void fuse_disconnect_all(void) {
     for (int i = 0; i < connection_count; i++) {
         fcntl(connections[i].fd, F_SETFL, O_NONBLOCK);
+        fcntl(connections[i].shared_fd, F_SETFL, O_NONBLOCK);
     }
 }
 
@@ -154,6 +166,9 @@ void fuse_remove(int directory, const char *gate) {
     unlinkat(directory, name, 0);
 }
 
-void fuse_restore_limit(void) {
-    setrlimit(RLIMIT_NOFILE, &original_limit);
+void fuse_leave(void) {
+    if (writer >= 0) {
+        close(writer);
+        setrlimit(RLIMIT_NOFILE, &original_limit);
+    }
 }

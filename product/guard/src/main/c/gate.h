@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 #include <sys/un.h>
+#include <time.h>
 
 enum {
     EXIT_GATE_FAILED = 125,
@@ -23,8 +24,9 @@ typedef int64_t centis;
 // The subcommands. Each gets the arguments after its name.
 int run_main(int argc, char **argv);
 int watchdog_main(int argc, char **argv);
-int link_main(int argc, char **argv);
-int keep_main(int argc, char **argv);
+int host_main(int argc, char **argv);
+int host_enter_main(int argc, char **argv);
+int host_exec_main(int argc, char **argv);
 int probe_main(int argc, char **argv);
 int install_main(int argc, char **argv);
 int idle_main(int argc);
@@ -33,6 +35,7 @@ int lock_main(int argc, char **argv);
 // system.c
 
 centis now(void);
+struct timespec to_timespec(centis time);
 centis earlier(centis one, centis other);
 void sleep_for(centis duration);
 int timer_open(void);
@@ -50,12 +53,18 @@ void hide_arguments(char **arguments);
 int count_words(char **words);
 // Writes this program's file to a descriptor.
 bool copy_self(int target);
-// Makes sure that none of this program's code has to be read from a disk again. May execute the program anew.
+// Makes sure that none of this program's code has to be read from a disk again. Returns false if the limits forbid that.
+bool lock_in_memory(void);
+// The same, but may execute the program anew to that end.
 void stay_in_memory(char **argv);
 int64_t parse_number(const char *name, const char *text);
 int parse_signal(const char *name, const char *text);
 ssize_t read_file(int directory, const char *name, char *buffer, size_t size);
 bool write_file(const char *path, const char *text);
+// Creates or replaces a file that only its owner can read.
+bool create_file(int directory, const char *name, const char *text);
+// When this process began, in clock ticks since the boot. It tells this process from a later one with the same PID.
+unsigned long long own_start_time(void);
 struct sockaddr_un unix_address(const char *path);
 // Writes a line to stderr. That can block, so a gate does not call it while its program lives.
 __attribute__((format(printf, 1, 2))) void say(const char *format, ...);
@@ -134,8 +143,11 @@ bool fifo_send(int directory, const char *name, char byte);
 
 // fuse.c: a FIFO that makes the kernel kill the program when a byte is written to it, or when the gate dies.
 
-// Returns a descriptor that is readable once the fuse has blown.
-int fuse_open(int directory, const char *gate);
+enum { MOST_TARGETS = 4096 };
+// Returns a descriptor that is readable once the fuse has blown. Each target takes one of `descriptors`.
+int fuse_open(int directory, const char *gate, int descriptors);
+// From now on each target takes a second descriptor, which connects it to that FIFO beside the fuse too.
+void fuse_share(const char *name);
 // Connects a process, or with a negative number a process group.
 void fuse_connect(pid_t target);
 // Connects every process of the program. Returns false if the gate may not signal one of them.
@@ -146,14 +158,18 @@ void fuse_disconnect_all(void);
 void fuse_reset(void);
 bool fuse_blow(int directory, const char *gate);
 void fuse_remove(int directory, const char *gate);
-// In a child: restores the limit on open files.
-void fuse_restore_limit(void);
+// In a child: restores the limit on open files, and closes the write end, which would keep the fuse from blowing.
+void fuse_leave(void);
 
 // tree.c: the processes of the program.
 
 void tree_open(void);
 // As PID 1 visits every other process, otherwise every descendant.
 void tree_visit(void (*visit)(pid_t pid));
+// The same, but finds them all before it visits the first, so a visit may end a parent.
+void tree_visit_listed(void (*visit)(pid_t pid));
+// Whether a signal has paused a process.
+bool tree_is_stopped(pid_t pid);
 // The parent of a process; 0 if it is gone.
 pid_t tree_parent(pid_t pid);
 // The real user of a process; -1 if it is gone.
@@ -184,18 +200,6 @@ struct program {
 pid_t program_fork(const struct program *program, int64_t epoch);
 void program_release(void);
 
-// host.c: a host program of `highlander up`, which has no namespace.
-
-enum host_kind { NOT_HOST, HOST_PROCESS, HOST_RUN };
-// Forks. The child returns, with a descriptor that closes when its parent dies. The parent stays above it as a subreaper.
-int host_fork_gate(int signals, int status_file);
-// Sends a stop signal down through shells, by the rule of DescendingStop.java. Call it again as processes exit.
-void host_descend(int signal);
-// A run's processes are its command's session and their live descendants. A daemon is none of them.
-void host_begin_run(pid_t command);
-void host_signal_run(int signal);
-bool host_run_has_processes(void);
-
 // options.c
 
 struct options {
@@ -204,7 +208,6 @@ struct options {
     centis grace;  // after a stop that the gate itself begins; 0 for no limit
     centis linger; // for other processes after the program's exit
     int stop_signal;
-    enum host_kind host;
     int parent; // a descriptor that closes when the gate's caller dies; -1 for none
     struct program program;
 };

@@ -27,6 +27,15 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "idle") == 0) {
         return idle_main(argc - 2);
     }
+    if (strcmp(subcommand, "host") == 0) {
+        return host_main(argc - 2, argv + 2);
+    }
+    if (strcmp(subcommand, "host-enter") == 0) {
+        return host_enter_main(argc - 2, argv + 2);
+    }
+    if (strcmp(subcommand, "host-exec") == 0) {
+        return host_exec_main(argc - 2, argv + 2);
+    }
     stay_in_memory(argv);
     prctl(PR_SET_NAME, "highlander-gate");
     if (strcmp(subcommand, "run") == 0) {
@@ -38,11 +47,5 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "watchdog") == 0) {
         return watchdog_main(argc - 2, argv + 2);
     }
-    if (strcmp(subcommand, "link") == 0) {
-        return link_main(argc - 2, argv + 2);
-    }
-    if (strcmp(subcommand, "keep") == 0) {
-        return keep_main(argc - 2, argv + 2);
-    }
-    fail("found `%s`, expected run, watchdog, probe, install or idle; Highlander starts this program itself", subcommand);
+    fail("found `%s`, expected run, host, watchdog, probe, install or idle; Highlander starts this program itself", subcommand);
 }

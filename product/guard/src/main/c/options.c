@@ -25,10 +25,6 @@ struct options options_parse(int argc, char **argv) {
         const char *name = argv[i];
         if (strcmp(name, "--container") == 0) {
             options.program.container = true;
-        } else if (strcmp(name, "--host-process") == 0) {
-            options.host = HOST_PROCESS;
-        } else if (strcmp(name, "--host-run") == 0) {
-            options.host = HOST_RUN;
         } else if (strcmp(name, "--no-new-privileges") == 0) {
             options.program.no_new_privileges = true;
         } else if (strcmp(name, "--grant") == 0) {

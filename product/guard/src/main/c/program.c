@@ -44,7 +44,7 @@ static _Noreturn void become_program(const struct program *program, int64_t epoc
     if (read(release_pipe[0], text, 1) != 1) {
         _exit(EXIT_GATE_FAILED); // the gate has died
     }
-    fuse_restore_limit();
+    fuse_leave();
     signals_restore();
     execute(program->command);
 }

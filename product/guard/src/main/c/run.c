@@ -83,11 +83,7 @@ static void stop_program(void) {
     if (options.grace > 0) {
         kill_at = earlier(kill_at, now() + options.grace);
     }
-    if (options.host != NOT_HOST && options.stop_signal != SIGTERM) {
-        host_descend(options.stop_signal);
-    } else if (options.host == HOST_RUN) {
-        host_signal_run(options.stop_signal);
-    } else if (!child_ended && !(stop_signal_sent && options.program.container && is_terminating())) {
+    if (!child_ended && !(stop_signal_sent && options.program.container && is_terminating())) {
         tree_signal(child, options.stop_signal);
     }
 }
@@ -129,9 +125,6 @@ static void start_program(const struct grant *grant) {
     status.state = RUNNING;
     status.epoch = grant->epoch;
     status.started = now();
-    if (options.host == HOST_RUN) {
-        host_begin_run(child);
-    }
     fuse_connect(child);
     if (options.program.container) {
         fuse_connect(-child);
@@ -187,35 +180,12 @@ static bool may_miss_deadline(centis time) {
     return options.program.container && time + DELAY_FACTOR * longest_delay >= deadline && !watchdog_is_alive(options.grant);
 }
 
-static bool is_orderly_stop(void) {
-    return status.state == STOPPING && !(status.flags & FLAG_NOT_RENEWED);
-}
-
-// Whether the program goes on although its command has exited.
-static bool lingers(void) {
-    switch (options.host) {
-    case HOST_RUN:
-        return host_run_has_processes();
-    case HOST_PROCESS:
-        return is_orderly_stop();
-    case NOT_HOST:
-        break;
-    }
-    return options.linger > 0;
-}
-
-// Whether processes are left whose turn to get the stop signal comes as their parents exit.
-static bool stop_descends(void) {
-    return options.host != NOT_HOST && status.state == STOPPING
-           && (options.stop_signal != SIGTERM || (options.host == HOST_PROCESS && child_ended));
-}
-
 static void enforce_deadlines(centis time) {
     struct pollfd fuse = {.fd = sources[FUSE].fd, .events = POLLIN};
     if (time >= deadline || may_miss_deadline(time) || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
         lose_lease(true);
         finished = true;
-    } else if (time >= kill_at || (child_ended && (no_children || !lingers()))) {
+    } else if (time >= kill_at || (child_ended && (no_children || options.linger == 0))) {
         finished = true;
     } else if (time >= deadline - options.warning) {
         lose_lease(true);
@@ -232,7 +202,7 @@ static void reap(void) {
         }
         bool is_program = ended.si_pid == child && !child_ended;
         if (is_program && options.program.container && !options.program.pid_namespace && ended.si_code == CLD_EXITED
-            && ended.si_status != 0 && options.host == NOT_HOST) {
+            && ended.si_status != 0) {
             is_init = init_recognize(child);
         }
         int wait_status;
@@ -265,11 +235,6 @@ static void handle_signal(const struct signalfd_siginfo *received) {
     bool from_kernel = received->ssi_code > 0; // about the gate's own children, or from a terminal that also tells the program
     bool ends_by_convention = number == SIGTERM || number == SIGINT || number == SIGQUIT;
     if ((from_kernel && (child != 0 || !ends_by_convention)) || (pid_t)received->ssi_pid == getpid()) {
-        return;
-    }
-    if (options.host != NOT_HOST && child != 0 && ends_by_convention) {
-        signalled_at = now();
-        stop_program();
         return;
     }
     // A sender outside the PID namespace has no number in it.
@@ -323,7 +288,7 @@ static void handle_events(void) {
 
 // Whether a runtime ends all of the program's processes when the gate exits.
 static bool ends_with_gate(void) {
-    return options.program.container && options.host == NOT_HOST;
+    return options.program.container;
 }
 
 static centis tick(void) {
@@ -355,9 +320,6 @@ static void supervise(void) {
         }
         if (finished) {
             return;
-        }
-        if (stop_descends()) {
-            host_descend(options.stop_signal);
         }
         if (time >= tick_at) {
             if (child != 0) {
@@ -414,21 +376,11 @@ static void dismiss_probes(void) {
     }
 }
 
-// The daemons that a run has started stay, unless it has lost its lease or its reaper. Returns whether the run is over with that.
-static bool release_daemons(void) {
-    if (options.host != HOST_RUN || lease_lost != NULL || sources[PARENT].revents != 0 || host_run_has_processes()) {
-        return false;
-    }
-    fuse_disconnect_all();
-    set_flag(FLAG_LINGERING, false);
-    return true;
-}
-
 static int finish(void) {
     bool terminating = is_terminating(), ended_by_itself = child_ended && lease_lost == NULL && !terminating;
     set_flag(FLAG_TERMINATING, terminating);
     set_flag(FLAG_FAILED, hook_failed || (ended_by_itself && code != 0));
-    if (child == 0 || release_daemons() || kill_program()) {
+    if (child == 0 || kill_program()) {
         status.state = ended_by_itself && code == 0 && !hook_failed ? COMPLETED : DONE;
     }
     report();
@@ -493,11 +445,7 @@ int run_main(int argc, char **argv) {
     }
     notify_fifo = fifo_create(options.status.directory, NOTIFY_FIFO, 0666, O_RDWR);
     status_file = status_create(options.status, &status);
-    if (options.host != NOT_HOST) {
-        sources[PARENT].fd = host_fork_gate(sources[SIGNALS].fd, status_file);
-    }
-    // After that fork, because the fuse blows only when its last write end is closed.
-    sources[FUSE].fd = fuse_open(options.status.directory, status.id);
+    sources[FUSE].fd = fuse_open(options.status.directory, status.id, MOST_TARGETS);
     report();
     supervise();
     return finish();

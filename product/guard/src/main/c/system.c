@@ -26,7 +26,7 @@ extern char __executable_start[], edata[];
 static sigset_t original_mask;
 static struct sigaction original_sigchld;
 
-static struct timespec to_timespec(centis time) {
+struct timespec to_timespec(centis time) {
     return (struct timespec){.tv_sec = time / 100, .tv_nsec = time % 100 * NANOS_PER_CENTI};
 }
 
@@ -118,10 +118,13 @@ bool copy_self(int target) {
     return copied == 0;
 }
 
+bool lock_in_memory(void) {
+    return mlock(__executable_start, (uintptr_t)edata - (uintptr_t)__executable_start) == 0;
+}
+
 void stay_in_memory(char **argv) {
     struct statfs file_system;
-    if ((statfs("/proc/self/exe", &file_system) == 0 && file_system.f_type == TMPFS_MAGIC)
-        || mlock(__executable_start, (uintptr_t)edata - (uintptr_t)__executable_start) == 0) {
+    if ((statfs("/proc/self/exe", &file_system) == 0 && file_system.f_type == TMPFS_MAGIC) || lock_in_memory()) {
         return;
     }
     // RLIMIT_MEMLOCK is too low. A memfd is a file on tmpfs, so the copy returns above.
@@ -175,14 +178,34 @@ ssize_t read_file(int directory, const char *name, char *buffer, size_t size) {
     return length;
 }
 
-bool write_file(const char *path, const char *text) {
-    int file = open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK);
+static bool write_and_close(int file, const char *text) {
     if (file < 0) {
         return false;
     }
     bool written = write(file, text, strlen(text)) == (ssize_t)strlen(text);
     close(file);
     return written;
+}
+
+bool write_file(const char *path, const char *text) {
+    return write_and_close(open(path, O_WRONLY | O_CLOEXEC | O_NONBLOCK), text);
+}
+
+bool create_file(int directory, const char *name, const char *text) {
+    return write_and_close(openat(directory, name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600), text);
+}
+
+unsigned long long own_start_time(void) {
+    enum { FIELDS_AFTER_NAME = 19 };
+    char text[1024];
+    const char *field = read_file(AT_FDCWD, "/proc/self/stat", text, sizeof text) > 0 ? strrchr(text, ')') : NULL;
+    for (int i = 0; field != NULL && i <= FIELDS_AFTER_NAME; i++) {
+        field = strchr(field + 1, ' ');
+    }
+    if (field == NULL) {
+        fail("cannot read /proc/self/stat: %m");
+    }
+    return strtoull(field, NULL, 10);
 }
 
 __attribute__((format(printf, 1, 0))) static void write_line(const char *format, va_list arguments) {

@@ -108,12 +108,35 @@ void tree_visit(void (*visit)(pid_t pid)) {
     }
 }
 
-// The first number after a label in /proc/PID/status.
-static int64_t status_number(pid_t pid, const char *label, int64_t if_gone) {
-    char path[32], text[512];
+static void ignore(pid_t pid) {
+    (void)pid;
+}
+
+void tree_visit_listed(void (*visit)(pid_t pid)) {
+    tree_visit(ignore);
+    for (int i = 1; i < descendant_count; i++) {
+        visit(descendants[i]);
+    }
+}
+
+// What follows a label in /proc/PID/status; NULL if the process is gone. The next call overwrites it.
+static const char *status_field(pid_t pid, const char *label) {
+    static char text[512];
+    char path[32];
     snprintf(path, sizeof path, "%d/status", pid);
     const char *line = read_file(proc, path, text, sizeof text) > 0 ? strstr(text, label) : NULL;
-    return line == NULL ? if_gone : strtoll(line + strlen(label), NULL, 10);
+    return line == NULL ? NULL : line + strlen(label);
+}
+
+bool tree_is_stopped(pid_t pid) {
+    const char *state = status_field(pid, "\nState:\t");
+    return state != NULL && state[0] == 'T';
+}
+
+// The first number after a label in /proc/PID/status.
+static int64_t status_number(pid_t pid, const char *label, int64_t if_gone) {
+    const char *field = status_field(pid, label);
+    return field == NULL ? if_gone : strtoll(field, NULL, 10);
 }
 
 pid_t tree_parent(pid_t pid) {

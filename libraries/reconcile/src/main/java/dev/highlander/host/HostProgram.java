@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 public record HostProgram(Mode mode, String user, String envFile, HostSignal stopSignal) {
     /** Has the value {@code true} on the nodes that can run host programs. */
     public static final String NODE_LABEL = "highlander.plexobject.io/host-programs";
-    /** Has the value {@code true} on the nodes that can run a plain process below the guard's gate, which takes root. */
+    /** Has the value {@code true} on the nodes that can hold a server's lease, which takes root. */
+    public static final String LEASE_NODE_LABEL = "highlander.plexobject.io/server-lease";
+    /** What the nodes and pods of 0.10.0 have instead. Fingerprints are taken with this label, so that they stay the same. */
     public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
     /** Annotation with the value {@code true}: all of the program's processes get its stop signal at once. */
     public static final String STOP_AS_GROUP = "highlander.plexobject.io/stop-as-group";
@@ -49,12 +51,15 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     public static final String WENT_TO_BACKGROUND = "the command exited at its start and left processes in the background, which were killed;"
             + " keep the program in the foreground, as with `nginx -g 'daemon off;'`";
 
+    /** The message of an exit after which the gate had to kill a process. */
+    public static final String KILLED = "it had not ended after its grace period, and was killed";
+
     private static final String MODE = "HIGHLANDER_HOST_MODE";
     private static final String USER = "HIGHLANDER_HOST_USER";
     private static final String ENV_FILE = "HIGHLANDER_HOST_ENV_FILE";
 
     /** The variables with the settings, which the program itself does not get. */
-    public static final Set<String> VARIABLES = Set.of(MODE, USER, ENV_FILE);
+    public static final Set<String> VARIABLES = Set.of(MODE, USER, ENV_FILE, ProgramLock.VARIABLE);
 
     /** What happens to the processes that the command has started, when the command exits. The names are stored. */
     public enum Mode {
@@ -109,7 +114,16 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
 
     /** Whether a pod's program has {@code failover} among several servers. */
     public static boolean failsOver(PodSpec pod) {
-        return isIn(pod) && pod.getNodeSelector().containsKey(FAILOVER_NODE_LABEL);
+        return isIn(pod) && selectsFailover(pod.getNodeSelector());
+    }
+
+    static boolean selectsFailover(Map<String, String> nodeSelector) {
+        return nodeSelector.containsKey(LEASE_NODE_LABEL) || nodeSelector.containsKey(FAILOVER_NODE_LABEL);
+    }
+
+    /** Whether a pod with {@code failover} can be scheduled only to a server of 0.10.0. */
+    public static boolean needsOldServer(@Nullable PodSpec pod) {
+        return pod != null && isIn(pod) && pod.getNodeSelector().containsKey(FAILOVER_NODE_LABEL);
     }
 
     /** Whether a pod is an attempt of a cron job's run. Its history has the routine steps, so they get no events. */
@@ -149,7 +163,7 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     }
 
     /** Only literal values count, so that an edit of a ConfigMap cannot change a setting. */
-    private static String variable(Container container, String name) {
+    static String variable(Container container, String name) {
         for (EnvVar variable : requireNonNullElse(container.getEnv(), List.<EnvVar>of())) {
             if (name.equals(variable.getName())) {
                 return requireNonNullElse(variable.getValue(), "");

@@ -30,7 +30,7 @@ public record ProgramCount(int all, int workers, int failover, int failoverWorke
         if (!nodeSelector.containsKey(HostProgram.NODE_LABEL)) {
             return NONE;
         }
-        return one(!labels.containsKey(JOB_LABEL), nodeSelector.containsKey(HostProgram.FAILOVER_NODE_LABEL));
+        return one(!labels.containsKey(JOB_LABEL), HostProgram.selectsFailover(nodeSelector));
     }
 
     public ProgramCount plus(ProgramCount other) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param failover the limit for those among them that have {@code failover}
  */
 public record ProgramLimits(int programs, int failover) {
-    public static final ProgramLimits DEFAULT = new ProgramLimits(1000, 300);
+    public static final ProgramLimits DEFAULT = new ProgramLimits(1000, 1000);
     public static final String PROGRAMS_OPTION = "--max-programs";
     public static final String FAILOVER_OPTION = "--max-failover-programs";
     /** How each of the messages of {@link #exceededBy} begins. */
@@ -26,11 +26,6 @@ public record ProgramLimits(int programs, int failover) {
     /** The extended resources of a Node with these limits. */
     public Map<String, Integer> asResources() {
         return Map.of(PROGRAMS_RESOURCE, programs, FAILOVER_RESOURCE, failover);
-    }
-
-    /** The most programs with {@code failover} at once, runs included. */
-    public int failoverPlaces() {
-        return places(Math.min(programs, failover));
     }
 
     /** Names the limit and its option if more programs do not fit beside the present ones; null if they do. */

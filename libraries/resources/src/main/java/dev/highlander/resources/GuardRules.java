@@ -4,6 +4,7 @@ import dev.highlander.resources.schema.Spans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,6 +14,10 @@ import java.util.stream.Stream;
 
 /** Decides whether a workload gets a {@link Guard}, and finds the settings that would keep the guard from working. */
 public final class GuardRules {
+    /** A lost lease interrupts a run, and that is lost work, so a job with {@code failover} outlasts a longer silence than a worker. */
+    private static final Guard HOST_JOB = new Guard(Duration.ofSeconds(60), 0, Optional.empty(), Optional.empty(),
+            Optional.empty(), List.of(), Optional.empty());
+
     private GuardRules() {}
 
     /**
@@ -66,7 +71,7 @@ public final class GuardRules {
             return spec.with(template.withoutFailover());
         }
         if (template.failsOver()) {
-            Guard options = template.guard().orElse(Guard.DEFAULT);
+            Guard options = template.guard().orElse(spec instanceof CronJobSpec ? HOST_JOB : Guard.DEFAULT);
             return spec.with(template.withGuard(allowsOverlap(spec) ? Optional.empty() : Optional.of(options)));
         }
         if (template.guard().isPresent()) {

@@ -10,7 +10,6 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.gate.GateTools;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.internal.rollout.Adoption;
-import dev.highlander.host.ProgramLimits;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,18 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
+/** Supplies the gate to host programs, and {@code highlander-guard} to pods that are processes. Other runtimes take that from Highlander's image. */
 final class GuardProgram {
-    /**
-     * The process for all of a server's agents lives long. Each young collection scans the threads of all agents, so
-     * the young generation grows with the old one, which makes those collections rarer.
-     * Like the server, it runs without C2 and so without the CPU's AES instructions; ChaCha20 then costs a fifth of AES-GCM.
-     */
-    private static final String SHARED = "-Xms16m -XX:NewSize=8m -XX:MaxNewSize=64m -XX:NewRatio=4"
-            + " -XX:ReservedCodeCacheSize=48m -XX:CompileThresholdScaling=1"
-            + " -Djdk.tls.client.cipherSuites=TLS_CHACHA20_POLY1305_SHA256";
     private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
-    private static final int BASE_HEAP_MIB = 192;
     private static final int HTTPS_PORT = 443;
     private static final Pattern NEEDED = Pattern
             .compile("highlander-guard|highlander-ownership-core|jackson-core|slf4j-api");
@@ -51,7 +41,7 @@ final class GuardProgram {
      * @param apiServer where agents reach it directly. Its Service is forwarded by one node's process for the whole machine, so freezing that would stop
      *     the guarded programs of every node.
      */
-    static void install(Path nodeDirectory, Optional<URI> apiServer, ProgramLimits limits) throws IOException {
+    static void install(Path nodeDirectory, Optional<URI> apiServer) throws IOException {
         String direct = apiServer.map(server -> " KUBERNETES_SERVICE_HOST="
                 + GateTools.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
                 + (server.getPort() < 0 ? HTTPS_PORT : server.getPort())).orElse("");
@@ -59,23 +49,18 @@ final class GuardProgram {
                 + jvmOptions() + " -Dhighlander.guard.root=$root";
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path gate = folder.toAbsolutePath().resolve("highlander-gate");
+        Path gate = ProcessRuntime.gate(nodeDirectory);
         // Without private mounts, the runtime links the guard's volumes into $GUARD_ROOT. That path is too long for the agent's Unix socket, so
         // the agent reaches it as its working directory.
         String script = """
                 #!/bin/sh
-                # Build %13$s
                 export MALLOC_ARENA_MAX=1%7$s
                 unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
                 [ -z "$GUARD_JAVA_OPTS" ] || export JDK_JAVA_OPTIONS="$GUARD_JAVA_OPTS"
                 root=%9$s
-                [ "$1" != link ] || export GUARD_ROOT="$3"
                 [ -z "$GUARD_ROOT" ] || { cd "$GUARD_ROOT" || exit; root=/proc/self/cwd; }
                 files="--grant $root/agent/grant --status $root/gate/status"
                 [ "$1" != install ] || exec %8$s install $root/bin --local
-                [ "$1" != link ] || exec %8$s watchdog $files -- %8$s link "$2" $root/gate/status
-                [ "$1" != serve ] || LC_ALL=C.UTF-8 exec %8$s keep "$2" -- \\
-                    setpriv --no-new-privs --inh-caps=-all --bounding-set=-all %1$s %11$s %12$s -cp %5$s %6$s serve
                 [ "$1" != adopt ] || exec %1$s %11$s -cp %5$s %10$s "$2" "$3"
                 [ -z "$GUARD_STORE" ] || exec %8$s watchdog $files -- %1$s %2$s -cp %3$s %4$s
                 exec %8$s watchdog $files -- %1$s %11$s -cp %5$s %6$s "$@"
@@ -83,20 +68,15 @@ final class GuardProgram {
                 classPath(entry -> Files.isDirectory(entry)
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
                 PodAgent.class.getName(), direct, GateTools.quote(gate.toString()),
-                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache(), sharedOptions(limits),
-                buildTime());
+                PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache());
         String problem = installGate(gate);
         if (problem != null) {
+            Files.writeString(folder.resolve(ProcessRuntime.GATE_PROBLEM), problem);
             script = "#!/bin/sh\necho " + GateTools.quote(problem) + " >&2\nexit 1\n";
         }
         Path next = Files.writeString(folder.resolve("next"), script);
         Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
                 folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /** An agent keeps less than 0.5 MiB of the heap. */
-    private static String sharedOptions(ProgramLimits limits) {
-        return SHARED + " -Xmx" + (BASE_HEAP_MIB + limits.failoverPlaces()) + "m";
     }
 
     /** Copies the gate, or links to the installation's where nothing may be executed. Returns why there is none, or null. */
@@ -136,11 +116,6 @@ final class GuardProgram {
         return !home.isEmpty() && Files.exists(cache)
                 ? GateTools.quote("-XX:AOTCache=" + cache) + " '-Xlog:aot*=off:stderr'"
                 : "";
-    }
-
-    /** Tells two builds of one version apart. */
-    private static long buildTime() {
-        return classPathEntries().mapToLong(entry -> entry.toFile().lastModified()).max().orElse(0);
     }
 
     private static Stream<Path> classPathEntries() {

@@ -163,7 +163,7 @@ public final class Runtimes {
             throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
         SpawnHelper.pin();
-        GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()), host.limits());
+        GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()));
         return ProcessRuntime.open(directory, clock, podRange, dataDirectory(), host);
     }
 

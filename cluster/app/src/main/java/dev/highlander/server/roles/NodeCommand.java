@@ -26,6 +26,7 @@ import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.pki.Tls;
 import dev.highlander.server.node.LocalNodes;
+import dev.highlander.server.node.NodeLocks;
 import dev.highlander.server.node.PodRangeOption;
 import dev.highlander.server.node.RuntimeChoice;
 import dev.highlander.server.node.RuntimeKind;
@@ -132,6 +133,8 @@ public final class NodeCommand implements Callable<Integer> {
                         ? dataDirectory
                         : HomeDirectory.current().resolve(".highlander-node-" + name);
                 Files.createDirectories(directory);
+                NodeLocks locks = closing.add("leases", new NodeLocks(directory, time, clock));
+                locks.connect(client, name);
                 LocalNodes self = new LocalNodes(clock);
                 HttpServer kubeletServer = closing.add("door", kubeletServer(tls, name, self));
                 closing.add("certificate",
@@ -142,7 +145,7 @@ public final class NodeCommand implements Callable<Integer> {
                         new Runtimes(directory, System.getenv(), clock,
                                 Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
-                        KubernetesVersion.gitVersion(Version.text()), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
+                        KubernetesVersion.gitVersion(Version.text()), Map.of(), NodeOptions.DEFAULT_PODS).with(services).with(locks)
                         .withDoor(kubeletServer.port()).evictingAt(thresholds);
                 NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
                         manifests == null ? options : options.withManifests(manifests), clock, time));

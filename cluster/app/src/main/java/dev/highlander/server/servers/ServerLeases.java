@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.LockRecords;
 import dev.highlander.workloads.base.api.ApiErrors;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -34,7 +35,9 @@ record ServerLeases(KubernetesClient client, String server, List<Held> leases) {
             } catch (IOException e) {
                 throw new RefusedException("cannot read the Lease " + lease.getMetadata().getName() + ": " + e);
             }
-            if (record.get(Field.NODE).equals(server) && !record.get(Field.HOLDER).isEmpty()) {
+            // A lock ends with the server's Lease that it names, unless it was restored.
+            boolean followsServer = LockRecords.serverOf(record).isPresent() && !record.isRestored();
+            if (record.get(Field.NODE).equals(server) && !record.get(Field.HOLDER).isEmpty() && !followsServer) {
                 held.add(new Held(lease.getMetadata().getNamespace(), lease.getMetadata().getName(), record));
             }
         }

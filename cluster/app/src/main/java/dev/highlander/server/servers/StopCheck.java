@@ -5,6 +5,8 @@ import dev.highlander.guard.internal.witness.Network;
 import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LockRecords;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.host.StartProblem;
 import dev.highlander.workloads.base.runs.PodFacts;
 import io.fabric8.kubernetes.api.model.Node;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -84,16 +87,22 @@ record StopCheck(KubernetesClient client, Predicate<InetSocketAddress> connects,
                 activePods.put(pod.getMetadata().getUid(), pod);
             }
         }
+        Map<String, LeaseRecord> records = new TreeMap<>();
+        for (Lease object : client.leases().inAnyNamespace().withLabel(LeaseRecord.LABEL, "true").list().getItems()) {
+            records.put(object.getMetadata().getNamespace() + "/" + object.getMetadata().getName(),
+                    LeaseRecord.parse(client.getKubernetesSerialization().asJson(object)));
+        }
         List<String> blockers = new ArrayList<>();
         Map<Witness, Boolean> running = new HashMap<>();
-        for (Lease object : client.leases().inAnyNamespace().withLabel(LeaseRecord.LABEL, "true").list().getItems()) {
-            String json = client.getKubernetesSerialization().asJson(object);
-            WitnessedLease lease = new WitnessedLease(LeaseRecord.parse(json));
-            Pod holder = activePods.get(lease.record().get(LeaseRecord.Field.POD_UID));
+        for (Map.Entry<String, LeaseRecord> own : records.entrySet()) {
+            Pod holder = activePods.get(own.getValue().get(LeaseRecord.Field.POD_UID));
+            // The witnesses of a lock are those of its server's Lease.
+            String name = LockRecords.serverOf(own.getValue()).map(ServerEpoch::qualifiedName).orElse(own.getKey());
+            WitnessedLease lease = new WitnessedLease(records.getOrDefault(name, own.getValue()));
             if (holder == null || !lease.wantsWitnesses()) {
                 continue;
             }
-            pingUnknown(lease, object.getMetadata().getNamespace() + "/" + object.getMetadata().getName(), running);
+            pingUnknown(lease, name, running);
             List<String> listed = new ArrayList<>();
             for (Witness witness : lease.witnesses()) {
                 if (running.getOrDefault(witness, false)) {

@@ -47,6 +47,7 @@ import dev.highlander.server.HeapLimit;
 import dev.highlander.server.keys.ClusterKeys;
 import dev.highlander.server.node.AllNodes;
 import dev.highlander.server.node.LocalNodes;
+import dev.highlander.server.node.NodeLocks;
 import dev.highlander.server.node.Runtimes;
 import dev.highlander.server.processes.InheritedFlags;
 import dev.highlander.server.saved.JoinCheck;
@@ -161,6 +162,7 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Runs independent steps in parallel, to start faster. */
     private static EmbeddedCluster start(Closing closing, DataDirectory directory, ClusterOptions options,
             Predicate<Pod> held, TimeSource time, InstantSource clock) throws IOException, InterruptedException {
+        NodeLocks locks = closing.add("leases", new NodeLocks(directory.resolve("node"), time, clock));
         try (Aside aside = new Aside()) {
             Future<ContainerRuntime> runtime = aside.begin(
                     () -> closing.add("runtime",
@@ -209,6 +211,9 @@ final class EmbeddedCluster implements AutoCloseable {
                         Map.of(ServerReports.API_PORT_LABEL, Integer.toString(server.port())), node.pods())
                         .withDoor(kubelet.port());
             }
+            locks.connect(component(closing, clients, "system:node:" + nodeName), nodeName);
+            // Added again, so that the leases are released after the node's pods, and before the API server stops.
+            node = node.with(closing.add("release of the leases", locks));
             Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,
                     clock);
             parts.add("kube-scheduler",

@@ -8,6 +8,7 @@ import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.controller.config.ReloadSocket;
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.ShutdownGrace;
+import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -139,7 +141,8 @@ final class Running implements AutoCloseable {
         controller.ifPresent(RunningController::close);
         processes.ifPresent(ChildProcesses::close);
         if (agent.isPresent() && upgrading) {
-            agent.get().drainOnly(pod -> pod.containers().containsKey(GuardedPod.AGENT), output::line, forced);
+            Set<PodUid> locked = agent.get().podsWithLocks();
+            agent.get().drainOnly(pod -> pod.containers().containsKey(GuardedPod.AGENT) || locked.contains(pod.record().uid()), output::line, forced);
         } else if (agent.isPresent()) {
             agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
         }

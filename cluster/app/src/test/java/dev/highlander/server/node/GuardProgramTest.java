@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.guard.internal.NativeGate;
-import dev.highlander.host.ProgramLimits;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.net.URI;
@@ -27,27 +26,16 @@ class GuardProgramTest {
     void agentsOfASeparateNodeDoNotDependOnTheNodeThatForwardsServices(@TempDir Path node) throws IOException {
         Path program = ProcessRuntime.programs(node).resolve("highlander-guard");
 
-        GuardProgram.install(node, Optional.of(URI.create("https://127.0.0.1:6443/")), ProgramLimits.DEFAULT);
+        GuardProgram.install(node, Optional.of(URI.create("https://127.0.0.1:6443/")));
         assertThat(program).content().contains("KUBERNETES_SERVICE_HOST='127.0.0.1' KUBERNETES_SERVICE_PORT=6443");
 
-        GuardProgram.install(node, Optional.empty(), ProgramLimits.DEFAULT);
+        GuardProgram.install(node, Optional.empty());
         assertThat(program).content().doesNotContain("KUBERNETES_SERVICE");
     }
 
     @Test
-    void theHeapOfTheAgentProcessFollowsTheLimit(@TempDir Path node) throws IOException {
-        Path program = ProcessRuntime.programs(node).resolve("highlander-guard");
-
-        GuardProgram.install(node, Optional.empty(), ProgramLimits.DEFAULT);
-        assertThat(program).content().contains("-Xmx522m");
-
-        GuardProgram.install(node, Optional.empty(), new ProgramLimits(2000, 1000));
-        assertThat(program).content().contains("-Xmx1292m");
-    }
-
-    @Test
     void theAgentTakesOnlyItsOwnJvmOptions(@TempDir Path node) throws IOException {
-        GuardProgram.install(node, Optional.empty(), ProgramLimits.DEFAULT);
+        GuardProgram.install(node, Optional.empty());
         ProcessBuilder agent = new ProcessBuilder(ProcessRuntime.programs(node).resolve("highlander-guard").toString(),
                 "adopt");
         agent.environment().putAll(Map.of("JAVA_TOOL_OPTIONS", "-XX:+OfTheProgram", "_JAVA_OPTIONS",

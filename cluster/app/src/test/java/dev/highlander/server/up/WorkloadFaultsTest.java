@@ -23,10 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class WorkloadFaultsTest {
     @Test
-    void aCrashingGuardAndARefusedLimitFailTheirRunsButNotTheServer(@TempDir Path folder) throws Exception {
+    void aRefusedLimitFailsItsRunButNotTheServerWhoseDataIsInAPrivateFolder(@TempDir Path folder) throws Exception {
         assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
         assumeTrue(Files.isWritable(Path.of("/run")), "needs root");
-        // The agent process has no capabilities, so it cannot enter another user's private folder.
         Path home = Files.createDirectory(folder.resolve("home"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.setAttribute(home, "unix:uid", 1);
@@ -44,17 +43,15 @@ class WorkloadFaultsTest {
                 KubernetesClient client = up.client()) {
             await().atMost(ChildUp.TIMEOUT).until(() -> client.batch().v1().cronjobs().list().getItems().size() == 2);
 
-            assertThat(run(up, "limited")).contains("the kernel refuses its limits", "cpuLimit");
-            assertThat(run(up, "guarded")).contains("its guard has failed 3 times", "Permission denied");
+            RunningWorld.Printed limited = run(up, "limited");
+            assertThat(limited.code()).as(limited.toString()).isOne();
+            assertThat(limited.err()).contains("the kernel refuses its limits", "cpuLimit");
+            assertThat(run(up, "guarded").code()).isZero();
             assertThat(client.nodes().list().getItems()).map(StartProblem::of).containsExactly("");
         }
     }
 
-    /** Returns why the run has failed. */
-    private static String run(ChildUp up, String job) {
-        RunningWorld.Printed printed = RunningWorld.command("run", job, "--wait", "--port",
-                Integer.toString(up.console().getPort()));
-        assertThat(printed.code()).as(printed.toString()).isOne();
-        return printed.err();
+    private static RunningWorld.Printed run(ChildUp up, String job) {
+        return RunningWorld.command("run", job, "--wait", "--port", Integer.toString(up.console().getPort()));
     }
 }

@@ -28,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ final class AgentParts implements AutoCloseable {
     private final HostPorts hostPorts;
     private final ContainerTerminator terminator;
     private final ClientReferences references;
+    private final PodLocks locks;
     private final PodReconciler reconciler;
     private final Controller<PodUid> controller;
     private final Controller<NodeTask> heartbeat;
@@ -89,9 +91,11 @@ final class AgentParts implements AutoCloseable {
         this.terminator = new ContainerTerminator(runtime, hooks, this::changed);
         this.references = new ClientReferences(client, this::stale);
         MachineFacts facts = new MachineFacts(options.directory());
-        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::byUid,
+        EvictionManager pressure = new EvictionManager(runtime, facts, options.eviction(), clock, this::known,
+                this::byUid,
                 this::evict);
-        StartHealth health = new StartHealth(options.directory(), clock, this::reportStatusSoon);
+        StartHealth health = new StartHealth(options.directory(), runtime::hostProgramProblem, clock,
+                this::reportStatusSoon);
         this.self = new NodeStatusReporter(client, options, runtime, facts, pressure, health, events, clock);
         this.statics = new StaticPods(client, options.name(), options.manifests(), runtime, this::known, this::wake);
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, health,
@@ -100,14 +104,15 @@ final class AgentParts implements AutoCloseable {
         EpochFence epochs = new EpochFence(options.directory().resolve("epochs"));
         epochs.prune();
         this.drained = new AttemptList(options.directory().resolve("drained"));
-        ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports,
+        this.locks = new PodLocks(options.locks(), runtime, clock);
+        ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, locks, reports,
                 health, hooks,
                 clock,
                 home(), this::changed);
         RunningContainers keeper = new RunningContainers(runtime, prober, terminator, reports, time, clock,
                 this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, time, epochs, starter,
-                keeper, reports, volumes,
+                keeper, reports, volumes, locks,
                 this::byUid, pressure::objection, held, drained.read(),
                 Reboots.attemptsBefore(MachineFacts.bootId(), options.directory().resolve("boot"), runtime));
         this.controller = Controller.named("node-pods").reconciler(reconciler).workers(WORKERS).time(time).build();
@@ -177,6 +182,10 @@ final class AgentParts implements AutoCloseable {
         }
     }
 
+    Set<PodUid> podsWithLocks() {
+        return locks.pods();
+    }
+
     boolean mayRunAny(Predicate<ObservedPod> selected) {
         try {
             return runtime.list().stream().filter(ObservedPod::lives).anyMatch(selected);
@@ -198,7 +207,20 @@ final class AgentParts implements AutoCloseable {
             throws InterruptedException {
         stopDeciding();
         new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(selected, grace);
+        releaseIdleLocks();
         self.awaitShutdownReport();
+    }
+
+    /** A pod in its back-off has a lock too, although the drain has found nothing to stop in it. */
+    private void releaseIdleLocks() {
+        try {
+            for (PodUid uid : locks.pods()) {
+                reconciler.reportOnly(uid);
+            }
+        } catch (IOException | KubernetesClientException e) {
+            log.warn("cannot release all locks, so their programs move when this server's lease has expired: {}",
+                    e.toString());
+        }
     }
 
     @Override
@@ -242,6 +264,8 @@ final class AgentParts implements AutoCloseable {
                 }
                 controller.enqueue(uid);
             }
+            locks.killOnLoss();
+            locks.pods().forEach(controller::enqueue);
             controller.start();
             heartbeat.enqueue(NodeTask.PRESSURE);
             log.info("node agent started: pods={}", pods.list().size());

@@ -21,12 +21,10 @@ import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
-import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import dev.highlander.host.StartFailure;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
@@ -65,6 +63,7 @@ final class ContainerStarter {
     private final References references;
     private final PodNetwork network;
     private final PodVolumes volumes;
+    private final PodLocks locks;
     private final PodReports reports;
     private final StartHealth health;
     private final Hooks hooks;
@@ -73,12 +72,14 @@ final class ContainerStarter {
     private final Consumer<Attempt> changed;
 
     ContainerStarter(ContainerRuntime runtime, References references, PodNetwork network, PodVolumes volumes,
+            PodLocks locks,
             PodReports reports, StartHealth health, Hooks hooks, InstantSource clock, String home,
             Consumer<Attempt> changed) {
         this.runtime = runtime;
         this.references = references;
         this.network = network;
         this.volumes = volumes;
+        this.locks = locks;
         this.reports = reports;
         this.health = health;
         this.hooks = hooks;
@@ -97,6 +98,19 @@ final class ContainerStarter {
                 return;
             }
             Launch launch = runtime.virtual() ? Launches.virtual(pod, start) : resolve(pod, start, work);
+            switch (locks.takeForStart(pod, start.attempt(), work).orElse(null)) {
+                case null -> {
+                }
+                case ProgramLocks.Result.Taken lock -> launch = Launches.underLock(launch, lock);
+                case ProgramLocks.Result.Waiting waiting -> {
+                    work.obstacles.put(container.getName(), locks.obstacle(waiting));
+                    return;
+                }
+                case ProgramLocks.Result.Completed(String byPod) -> {
+                    runtime.skip(start.attempt(), "it was not started, because " + byPod + " has completed this work");
+                    return;
+                }
+            }
             if (!StartClaims.claimAttempt(pod, start.attempt(), work, reports)) {
                 work.obstacles.put(container.getName(),
                         new Obstacle("ContainerCreating", "", clock.instant().plus(PodReconciler.AFTER_CONFLICT)));
@@ -236,10 +250,6 @@ final class ContainerStarter {
                     Optional.empty(), home, Optional.empty());
         }
         Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
-        if (start.init() && runtime.sharesAgents() && SharedAgent.isUsedBy(pod.getSpec())) {
-            return GuardContainers.onHost(Launches.launch(pod, start, environment,
-                    Volumes.mounts(pod, container, made, environment), Optional.empty(), home, Optional.empty()));
-        }
         return Launches.launch(pod, start, environment,
                 mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
                 companion(pod, container), home, runtime.imageUser(Launches.image(container, List.of())));

@@ -114,7 +114,7 @@ final class ContainerTerminator implements AutoCloseable {
         public void run() {
             try {
                 runHook();
-                runtime.terminate(attempt);
+                runtime.terminate(attempt, left());
                 while (!runtime.awaitExit(attempt, least(POLL_INTERVAL, left()))) {
                     if (left().isZero()) {
                         runtime.kill(attempt);

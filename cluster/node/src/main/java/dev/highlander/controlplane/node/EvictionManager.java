@@ -23,11 +23,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,7 @@ final class EvictionManager {
     private final MachineFacts facts;
     private final Thresholds thresholds;
     private final InstantSource clock;
+    private final Supplier<Collection<Pod>> bound;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Eviction eviction;
     private volatile Pressure pressure = Pressure.NONE;
@@ -59,7 +63,8 @@ final class EvictionManager {
     }
 
     EvictionManager(ContainerRuntime runtime, MachineFacts facts, Thresholds thresholds, InstantSource clock,
-            Function<PodUid, Optional<Pod>> pods, Eviction eviction) {
+            Supplier<Collection<Pod>> bound, Function<PodUid, Optional<Pod>> pods, Eviction eviction) {
+        this.bound = bound;
         this.runtime = runtime;
         this.facts = facts;
         this.thresholds = thresholds;
@@ -85,12 +90,9 @@ final class EvictionManager {
         }
         Pressure now = pressure.next(thresholds, facts.reserves(), clock.instant());
         pressure = now;
-        Map<PodUid, Pod> living = living();
-        for (Map.Entry<PodUid, Pod> pod : living.entrySet()) {
-            if (Evictions.isBounded(pod.getValue())) {
-                Evictions.overrun(disk(pod.getKey(), pod.getValue()))
-                        .ifPresent(why -> evict(pod.getKey(), pod.getValue(), why));
-            }
+        for (Map.Entry<PodUid, Pod> pod : living(Evictions::isBounded).entrySet()) {
+            Evictions.overrun(disk(pod.getKey(), pod.getValue()))
+                    .ifPresent(why -> evict(pod.getKey(), pod.getValue(), why));
         }
         Optional<Signal> urgent = now.urgent();
         if (urgent.isEmpty()) {
@@ -98,7 +100,7 @@ final class EvictionManager {
         }
         Signal signal = urgent.get();
         List<PodUse> uses = new ArrayList<>();
-        for (Map.Entry<PodUid, Pod> pod : living.entrySet()) {
+        for (Map.Entry<PodUid, Pod> pod : living(_ -> true).entrySet()) {
             uses.add(signal == Signal.MEMORY
                     ? memory(pod.getKey(), pod.getValue())
                     : disk(pod.getKey(), pod.getValue()));
@@ -116,13 +118,15 @@ final class EvictionManager {
         eviction.begin(uid, pod, new Refusal(Evictions.REASON, why, Optional.of(GRACE)));
     }
 
-    private Map<PodUid, Pod> living() throws IOException {
+    /** Reads the files of the selected pods only, because a server may have a thousand others. */
+    private Map<PodUid, Pod> living(Predicate<Pod> selected) throws IOException {
         Map<PodUid, Pod> living = new HashMap<>();
-        for (ObservedPod observed : runtime.list()) {
-            if (observed.lives()) {
-                PodUid uid = observed.record().uid();
-                pods.apply(uid).filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
-                        .ifPresent(pod -> living.put(uid, pod));
+        for (Pod listed : bound.get()) {
+            PodUid uid = StaticPods.uid(listed);
+            Pod pod = pods.apply(uid).orElse(null);
+            if (pod != null && !pod.isMarkedForDeletion() && selected.test(pod)
+                    && runtime.observe(uid).filter(ObservedPod::lives).isPresent()) {
+                living.put(uid, pod);
             }
         }
         return living;

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.network.HostsFile;
 import dev.highlander.controlplane.node.plan.Action;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Console;
+import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.Image;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Limits;
@@ -41,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds the runtime's {@link Launch} from a container's spec and its resolved environment and mounts. Pure. */
 final class Launches {
     private static final String DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    private static final String GUARD_MOUNTS = "/.highlander/";
 
     private Launches() {}
 
@@ -83,7 +83,25 @@ final class Launches {
                 runAs, rights(container), limits(container, PodLimits.of(pod)),
                 new Sharing(Boolean.TRUE.equals(pod.getSpec().getHostPID()),
                         Boolean.TRUE.equals(pod.getSpec().getShareProcessNamespace()), companion),
-                AgentStreams.console(container), host);
+                AgentStreams.console(container), host, gateOptions(pod));
+    }
+
+    /** The same launch for a program whose lock has just been taken. */
+    static Launch underLock(Launch launch, ProgramLocks.Result.Taken lock) {
+        Program program = launch.program();
+        Map<String, String> variables = new LinkedHashMap<>(program.environment());
+        variables.put("HIGHLANDER_EPOCH", Long.toString(lock.number()));
+        GateOptions gate = launch.gate();
+        return launch
+                .with(new Program(program.image(), program.command(), program.arguments(), variables,
+                        program.workingDirectory()), launch.runAs())
+                .with(new GateOptions(gate.grace(), gate.stopAsGroup(), gate.openInput(), Optional.of(lock.epoch())));
+    }
+
+    private static GateOptions gateOptions(Pod pod) {
+        Map<String, String> annotations = pod.getMetadata().getAnnotations();
+        return new GateOptions(PodReconciler.grace(pod), "true".equals(annotations.get(HostProgram.STOP_AS_GROUP)),
+                "true".equals(annotations.get(HostProgram.STDIN)), Optional.empty());
     }
 
     /** Pod Security forbids {@code hostNetwork}, and thereby host programs. */
@@ -92,9 +110,7 @@ final class Launches {
             throw new StartRefused("CreateContainerConfigError", "the pod of a host program needs hostNetwork: true");
         }
         Console console = AgentStreams.console(container);
-        boolean mounts = container.getVolumeMounts() != null && container.getVolumeMounts().stream()
-                .anyMatch(mount -> !(HostProgram.failsOver(pod.getSpec())
-                        && mount.getMountPath().startsWith(GUARD_MOUNTS)));
+        boolean mounts = container.getVolumeMounts() != null && !container.getVolumeMounts().isEmpty();
         if (host.mode().isPlainProcess()
                 && (mounts || console.input() || console.terminal() || rights(container).readOnlyRoot())) {
             throw new StartRefused("CreateContainerConfigError",

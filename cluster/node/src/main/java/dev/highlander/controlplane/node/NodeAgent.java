@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.pressure.Reserve;
 import dev.highlander.controlplane.node.pressure.Signal;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
+import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -85,6 +87,11 @@ public final class NodeAgent implements AutoCloseable {
     /** Provides the containers' resource usage. */
     public NodeUsage usage() {
         return parts.usage();
+    }
+
+    /** The pods whose programs have {@code failover}, and would be stopped a few seconds after this process. */
+    public Set<PodUid> podsWithLocks() {
+        return parts.podsWithLocks();
     }
 
     /** Starts and restarts no container from now on, because a drain is about to follow. */

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param manifests the static pod directory; null for none
  * @param eviction the eviction thresholds
  * @param door the kubelet port, which serves logs and exec to remote API servers; 0 for none
+ * @param locks for host programs with {@code failover}
  */
 public record NodeOptions(String name, String address, Path directory, String version, Map<String, String> labels,
-        int pods, PodNetwork network, @Nullable Path manifests, Thresholds eviction, int door) {
+        int pods, PodNetwork network, @Nullable Path manifests, Thresholds eviction, int door, ProgramLocks locks) {
     /** The kubelet's default maxPods. */
     public static final int DEFAULT_PODS = 110;
 
@@ -40,27 +41,36 @@ public record NodeOptions(String name, String address, Path directory, String ve
     /** Creates options without service networking. */
     public NodeOptions(String name, String address, Path directory, String version, Map<String, String> labels,
             int pods) {
-        this(name, address, directory, version, labels, pods, PodNetwork.NONE, null, Thresholds.OF_A_NODE, 0);
+        this(name, address, directory, version, labels, pods, PodNetwork.NONE, null, Thresholds.OF_A_NODE, 0,
+                ProgramLocks.NONE);
     }
 
     /** Returns a copy with service networking. */
     public NodeOptions with(PodNetwork other) {
-        return new NodeOptions(name, address, directory, version, labels, pods, other, manifests, eviction, door);
+        return new NodeOptions(name, address, directory, version, labels, pods, other, manifests, eviction, door,
+                locks);
+    }
+
+    /** Returns a copy that can run host programs with {@code failover}. */
+    public NodeOptions with(ProgramLocks other) {
+        return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, eviction, door,
+                other);
     }
 
     /** Returns a copy with a kubelet port. */
     public NodeOptions withDoor(int port) {
-        return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, eviction, port);
+        return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, eviction, port,
+                locks);
     }
 
     /** Returns a copy with a static pod directory. */
     public NodeOptions withManifests(Path folder) {
-        return new NodeOptions(name, address, directory, version, labels, pods, network, folder, eviction, door);
+        return new NodeOptions(name, address, directory, version, labels, pods, network, folder, eviction, door, locks);
     }
 
     /** Returns a copy with other eviction thresholds. */
     public NodeOptions evictingAt(Thresholds other) {
-        return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, other, door);
+        return new NodeOptions(name, address, directory, version, labels, pods, network, manifests, other, door, locks);
     }
 
     /** The node's addresses, its pods' {@code hostIP} first. Pods with a network of their own reach a node on loopback at their gateway. */

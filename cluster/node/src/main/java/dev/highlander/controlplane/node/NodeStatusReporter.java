@@ -276,7 +276,7 @@ final class NodeStatusReporter {
         if (runtime.runsHostPrograms()) {
             labels.put(HostProgram.NODE_LABEL, "true");
             if (!runtime.lacks().contains(Lack.USERS)) {
-                labels.put(HostProgram.FAILOVER_NODE_LABEL, "true");
+                labels.put(HostProgram.LEASE_NODE_LABEL, "true");
             }
         }
         return labels;
@@ -285,13 +285,14 @@ final class NodeStatusReporter {
     private boolean holdsLabels(Node node) {
         Map<String, String> held = node.getMetadata().getLabels();
         return held != null && held.entrySet().containsAll(labels().entrySet())
-                && Stream.of(HostProgram.NODE_LABEL, HostProgram.FAILOVER_NODE_LABEL)
+                && Stream.of(HostProgram.NODE_LABEL, HostProgram.LEASE_NODE_LABEL, HostProgram.FAILOVER_NODE_LABEL)
                         .allMatch(label -> held.containsKey(label) == labels().containsKey(label));
     }
 
     private Node withLabels(Node node) {
         return new NodeBuilder(node).editMetadata().removeFromLabels(HostProgram.NODE_LABEL)
-                .removeFromLabels(HostProgram.FAILOVER_NODE_LABEL).addToLabels(labels())
+                .removeFromLabels(HostProgram.LEASE_NODE_LABEL).removeFromLabels(HostProgram.FAILOVER_NODE_LABEL)
+                .addToLabels(labels())
                 .endMetadata().build();
     }
 }

@@ -60,7 +60,7 @@ final class PodNotices {
         return status.getContainerStatuses().stream().allMatch(container -> container.getState().getWaiting() != null);
     }
 
-    /** The guard's init containers always have limits, which the user has not asked for. */
+    /** A guard's init containers always have limits, which the user has not asked for. */
     static String ignoredLimits(Pod pod, Set<Lack> lacks) {
         if (!lacks.contains(Lack.LIMITS) || !HostProgram.isIn(pod.getSpec())) {
             return "";

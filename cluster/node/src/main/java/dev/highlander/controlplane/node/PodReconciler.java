@@ -14,7 +14,7 @@ import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
-import dev.highlander.host.SharedAgent;
+import dev.highlander.host.HostProgram;
 import dev.highlander.host.StartClaim;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
@@ -55,10 +55,11 @@ final class PodReconciler implements Reconciler<PodUid> {
     private static final int ROUNDS = 4;
     private static final Duration RETRY = Duration.ofSeconds(10);
     static final Duration AFTER_CONFLICT = Duration.ofMillis(50);
-    private static final Duration AGENT_POLL = Duration.ofMillis(100);
     private static final Duration HOLD_POLL = Duration.ofMillis(100);
     private static final Duration PREDECESSOR = Duration.ofSeconds(1);
     private static final Duration RESYNC_PERIOD = Duration.ofMinutes(1);
+    /** A host program has no volumes to refresh, and a server may have a thousand. */
+    private static final Duration HOST_RESYNC_PERIOD = Duration.ofMinutes(30);
 
     private final ContainerRuntime runtime;
     private final String address;
@@ -70,6 +71,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final RunningContainers keeper;
     private final PodReports reports;
     private final PodVolumes volumes;
+    private final PodLocks locks;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
     private final Predicate<Pod> held;
@@ -79,7 +81,8 @@ final class PodReconciler implements Reconciler<PodUid> {
 
     PodReconciler(ContainerRuntime runtime, String address, HostPorts hostPorts, InstantSource clock, TimeSource time,
             EpochFence epochs, ContainerStarter starter,
-            RunningContainers keeper, PodReports reports, PodVolumes volumes, Function<PodUid, Optional<Pod>> pods,
+            RunningContainers keeper, PodReports reports, PodVolumes volumes, PodLocks locks,
+            Function<PodUid, Optional<Pod>> pods,
             Function<Pod, Optional<Refusal>> pressure, Predicate<Pod> held, Set<Attempt> excused,
             Set<Attempt> beforeReboot) {
         this.runtime = runtime;
@@ -92,6 +95,7 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.keeper = keeper;
         this.reports = reports;
         this.volumes = volumes;
+        this.locks = locks;
         this.pods = pods;
         this.pressure = pressure;
         this.held = held;
@@ -139,6 +143,7 @@ final class PodReconciler implements Reconciler<PodUid> {
             }
             return Outcome.again(RETRY);
         }
+        locks.release(uid, containersOf(observed));
         runtime.remove(uid);
         hostPorts.release(uid);
         volumes.forget(uid);
@@ -152,11 +157,15 @@ final class PodReconciler implements Reconciler<PodUid> {
     private Outcome live(PodUid uid, Pod informed) throws IOException, InterruptedException {
         PodState work = work(uid);
         Pod pod = reports.newest(informed, work);
+        work.unusedLock = null;
+        OldGuardPods.turnAway(pod, work);
         if (!pod.isMarkedForDeletion() && StartClaims.giveBack(pod, work, reports)) {
+            locks.release(uid, Map.of());
             return Outcome.again(RETRY);
         }
         Optional<ObservedPod> before = runtime.observe(uid);
         if (ended(pod) && (before.isEmpty() || (!before.get().lives() && showsEveryExit(pod)))) {
+            locks.release(uid, containersOf(before));
             // At most the deletion remains. After a power cut, the stored status knows more than the runtime's files.
             return pod.getMetadata().getDeletionTimestamp() == null ? Outcome.done() : reports.delete(pod);
         }
@@ -166,7 +175,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                     EpochFence.of(pod).orElse(0L),
                     grace(pod), clock.instant());
         }
-        Map<String, ContainerHistory> traces = before.map(ObservedPod::containers).orElse(Map.of());
+        Map<String, ContainerHistory> traces = containersOf(before);
         if (StartClaims.isOfEarlierProcess(pod, work)) {
             work.claimed = StartClaims.attemptsOf(pod);
             work.lost.find(pod, work.claimed, traces, clock.instant());
@@ -179,19 +188,15 @@ final class PodReconciler implements Reconciler<PodUid> {
             return Outcome.again(HOLD_POLL); // without a claim, the leader can withdraw it at no cost
         }
         if (!begun) {
-            if (!pod.isMarkedForDeletion() && SharedAgent.isUsedBy(pod.getSpec())
-                    && runtime.isAgentProcessStarting()) {
-                return Outcome.again(AGENT_POLL);
+            Optional<Obstacle> lock = takeLock(pod, work);
+            if (lock.isPresent()) {
+                return turn(uid, pod, record, work, Optional.empty(), lock);
             }
             Optional<Pod> claimed = StartClaims.claim(pod, work, reports);
             if (claimed.isEmpty()) {
                 return Outcome.again(AFTER_CONFLICT);
             }
             pod = claimed.get();
-        }
-        if (before.isPresent() && work.eviction.isEmpty()) {
-            FailingGuard.refusal(pod, before.get().containers(), runtime)
-                    .ifPresent(why -> work.eviction = Optional.of(why));
         }
         Optional<Refusal> refusal = work.eviction.isPresent() ? work.eviction : work.lost.refusal(pod);
         try {
@@ -214,13 +219,23 @@ final class PodReconciler implements Reconciler<PodUid> {
         return turn(uid, pod, record, work, refusal, preparation);
     }
 
+    /** A machine that cannot keep a lease gets on to the start, which reports that as its fault. */
+    private Optional<Obstacle> takeLock(Pod pod, PodState work) {
+        try {
+            return locks.takeBeforeClaim(pod, work);
+        } catch (IOException e) {
+            log.debug("cannot take the lock of pod {}: {}", NamespacedName.of(pod), e.toString());
+            return Optional.empty();
+        }
+    }
+
     private Outcome turn(PodUid uid, Pod current, PodRecord record, PodState work, Optional<Refusal> refusal,
             Optional<Obstacle> preparation) throws IOException, InterruptedException {
         Pod pod = current;
         PodPlan plan = null;
+        Map<String, ContainerHistory> containers = Map.of();
         for (int round = 0; round < ROUNDS; round++) {
-            Map<String, ContainerHistory> containers = runtime.observe(uid).map(ObservedPod::containers)
-                    .orElse(Map.of());
+            containers = containersOf(runtime.observe(uid));
             plan = PodPlan.decide(view(pod, record, work, containers, refusal, preparation));
             if (!perform(plan, pod, work)) {
                 break;
@@ -230,9 +245,15 @@ final class PodReconciler implements Reconciler<PodUid> {
         if (plan == null) {
             throw new IllegalStateException("no round was run");
         }
+        if (plan.finished() || ended(plan.status())) {
+            locks.release(uid, containers); // before the final status, so that the next pod finds the lock free
+        }
         forwardHostPorts(uid, pod, plan, work);
         PodNotices.addTo(plan.status(), pod, runtime, work);
-        Duration again = Collections.min(List.of(plan.again().orElse(RESYNC_PERIOD), RESYNC_PERIOD));
+        boolean isPlainProcess = HostProgram.isIn(pod.getSpec())
+                && !HostProgram.hasMode(pod.getSpec(), HostProgram.Mode.CONTAINER);
+        Duration resync = isPlainProcess ? HOST_RESYNC_PERIOD : RESYNC_PERIOD;
+        Duration again = Collections.min(List.of(plan.again().orElse(resync), resync));
         Duration delay = RunProgress.delay(pod, plan.status(), work, clock.instant());
         if (delay.isPositive()) {
             return Outcome.again(Collections.min(List.of(again, delay)));
@@ -259,10 +280,11 @@ final class PodReconciler implements Reconciler<PodUid> {
         }
     }
 
-    /** Writes the status without starting or stopping anything. Used during node shutdown. */
+    /** Releases the lock and writes the status, without starting or stopping anything. Used during node shutdown. */
     void reportOnly(PodUid uid) throws IOException {
         Optional<Pod> known = pods.apply(uid);
         Optional<ObservedPod> observed = runtime.observe(uid);
+        locks.release(uid, containersOf(observed));
         if (known.isPresent() && observed.isPresent()) {
             PodState work = work(uid);
             ObservedPod stopped = observed.get();
@@ -376,6 +398,10 @@ final class PodReconciler implements Reconciler<PodUid> {
         return Optional.empty();
     }
 
+    private static Map<String, ContainerHistory> containersOf(Optional<ObservedPod> pod) {
+        return pod.map(ObservedPod::containers).orElse(Map.of());
+    }
+
     static boolean ended(Pod pod) {
         return pod.getStatus() != null && ended(pod.getStatus());
     }
@@ -390,7 +416,7 @@ final class PodReconciler implements Reconciler<PodUid> {
                 .allMatch(container -> container.getState() != null && container.getState().getTerminated() != null);
     }
 
-    private static Duration grace(Pod pod) {
+    static Duration grace(Pod pod) {
         Long seconds = pod.getSpec().getTerminationGracePeriodSeconds();
         return Duration.ofSeconds(seconds == null ? 30 : Math.max(0, seconds));
     }

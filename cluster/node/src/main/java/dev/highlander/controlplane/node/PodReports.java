@@ -2,7 +2,6 @@ package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.manifest.StaticPod;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.NamespacedName;
@@ -121,10 +120,6 @@ final class PodReports {
     }
 
     void tell(Pod pod, @Nullable Container container, String reason, String message) {
-        if (container != null && SharedAgent.isUsedBy(pod.getSpec())
-                && pod.getSpec().getInitContainers().contains(container)) {
-            return; // the guard's routine steps would cost each run five writes
-        }
         if (reason.equals("Started") && HostProgram.isRun(pod.getSpec())) {
             return;
         }

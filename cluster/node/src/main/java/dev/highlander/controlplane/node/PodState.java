@@ -52,7 +52,6 @@ final class PodState {
     /** The volumes' paths by name; null before they are set up. */
     @Nullable
     Map<String, Path> volumes;
-    Instant volumesWrittenAt = Instant.EPOCH;
     /** The last volume setup failure, and the number of consecutive ones. */
     @Nullable
     Obstacle preparation;
@@ -69,6 +68,9 @@ final class PodState {
     boolean givenBack;
     /** The fork or write on which the pod's last start has failed; empty if there is none. */
     String machineFault = "";
+
+    /** The lock that this reconciliation has taken, until a start uses it. */
+    ProgramLocks.@Nullable Result unusedLock;
 
     /** Whether none of the pod's containers may start at present. */
     boolean held;

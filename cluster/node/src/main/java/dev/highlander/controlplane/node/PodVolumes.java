@@ -7,7 +7,6 @@ import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.controlplane.node.volume.VolumeUnavailable;
 import dev.highlander.controlplane.node.volume.Volumes;
-import dev.highlander.host.SharedAgent;
 import dev.highlander.host.StartFailure;
 import dev.highlander.ownership.internal.ExponentialBackoff;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -26,7 +25,6 @@ final class PodVolumes implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PodVolumes.class);
     private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(1),
             Duration.ofSeconds(64));
-    private static final Duration GUARD_REFRESH = Duration.ofSeconds(30);
 
     private final ContainerRuntime runtime;
     private final Volumes volumes;
@@ -64,10 +62,6 @@ final class PodVolumes implements AutoCloseable {
      */
     Optional<Obstacle> prepare(PodUid uid, Pod pod, PodState work) {
         boolean over = pod.getMetadata().getDeletionTimestamp() != null;
-        if (SharedAgent.isUsedBy(pod.getSpec()) && PodReconciler.ended(pod)) {
-            forget(uid);
-            return Optional.empty();
-        }
         if (runtime.virtual() || over) {
             return Optional.empty();
         }
@@ -75,7 +69,7 @@ final class PodVolumes implements AutoCloseable {
         if (before != null && clock.instant().isBefore(before.end(work.deadlines, clock.instant())) && !work.stale) {
             return Optional.of(before);
         }
-        if (work.volumes != null && !work.stale && !needsRefresh(uid, pod, work)) {
+        if (work.volumes != null && !work.stale && !tokens.hasTokens(uid.value())) {
             return Optional.empty();
         }
         work.stale = false; // Reset first, so that a concurrent change is not lost.
@@ -88,7 +82,6 @@ final class PodVolumes implements AutoCloseable {
             }
             work.preparation = null;
             work.preparationFailures = 0;
-            work.volumesWrittenAt = clock.instant();
             return Optional.empty();
         } catch (IOException e) {
             if (work.volumes == null) {
@@ -101,12 +94,6 @@ final class PodVolumes implements AutoCloseable {
             log.error("cannot set up the volumes of pod {}", uid, e);
             return hindered(pod, work, StartFailure.describe(e));
         }
-    }
-
-    /** A guard's volumes show no field of the pod, so only the age of their token matters. */
-    private boolean needsRefresh(PodUid uid, Pod pod, PodState work) {
-        boolean isRecent = Duration.between(work.volumesWrittenAt, clock.instant()).abs().compareTo(GUARD_REFRESH) < 0;
-        return tokens.hasTokens(uid.value()) && !(isRecent && SharedAgent.isUsedBy(pod.getSpec()));
     }
 
     /** Drops a deleted pod's watches and tokens. */

@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Tells whether this machine can start programs, for the Node's {@link StartProblem}. Thread-safe. */
@@ -22,15 +23,18 @@ final class StartHealth {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     /** Has the volumes in memory. */
     private static final Path MEMORY = Path.of("/dev/shm");
+    private static final Path LEASES = Path.of("/run/highlander-leases");
 
     private final Path directory;
     private final InstantSource clock;
     private final Runnable changed;
+    private final Supplier<String> gateProblem;
     private volatile Failure last = new Failure("", Instant.MIN);
 
     private record Failure(String cause, Instant forgottenAt) {}
 
-    StartHealth(Path directory, InstantSource clock, Runnable changed) {
+    StartHealth(Path directory, Supplier<String> gateProblem, InstantSource clock, Runnable changed) {
+        this.gateProblem = gateProblem;
         this.directory = directory;
         this.clock = clock;
         this.changed = changed;
@@ -50,7 +54,7 @@ final class StartHealth {
     private boolean isCausedByPod(IOException fault) {
         if (fault instanceof FileSystemException failed && failed.getFile() != null) {
             Path file = Path.of(failed.getFile()).toAbsolutePath();
-            return Stream.of(directory.toAbsolutePath(), CGROUPS, MEMORY).noneMatch(file::startsWith);
+            return Stream.of(directory.toAbsolutePath(), CGROUPS, MEMORY, LEASES).noneMatch(file::startsWith);
         }
         return fault instanceof CharacterCodingException;
     }
@@ -67,6 +71,10 @@ final class StartHealth {
                     .close();
         } catch (IOException e) {
             return MachineFaults.describe(e);
+        }
+        String gate = gateProblem.get();
+        if (!gate.isEmpty()) {
+            return gate;
         }
         Failure failure = last;
         return clock.instant().isBefore(failure.forgottenAt()) ? failure.cause() : "";

@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ final class UserImages {
         String image = container.getImage();
         // `guard.image` may give Highlander's image another name.
         boolean isGuard = !container.getCommand().isEmpty()
-                && container.getCommand().getFirst().equals(SharedAgent.AGENT);
+                && container.getCommand().getFirst().equals("highlander-guard");
         return !isGuard && !image.equals(HOST) && !image.equals(HostProgram.NO_IMAGE) && !OWN.matcher(image).matches();
     }
 }

@@ -8,16 +8,15 @@ import dev.highlander.controlplane.node.network.PodNetwork;
 import dev.highlander.controlplane.node.probe.Hooks;
 import dev.highlander.controlplane.node.probe.Prober;
 import dev.highlander.controlplane.node.runtime.Attempt;
-import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
-import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
-import dev.highlander.host.SharedAgent;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.host.StartClaim;
 import dev.highlander.reconcile.Events;
 import dev.highlander.testkit.ManualTime;
@@ -33,8 +32,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,11 +70,12 @@ class StartAndGiveBackTest {
     private final Prober prober = new Prober(runtime, "127.0.0.1");
     private final Map<PodUid, Pod> cache = new HashMap<>();
     private final String name = "pod-" + UUID.randomUUID();
+    private final RecordedLocks locks = new RecordedLocks();
     private final Path directory;
     private PodReconciler node;
     private Callable<?> beforeStart = () -> true;
     private boolean held;
-    private boolean waitsForLease;
+    private boolean holdsTermination;
     private int starts;
 
     StartAndGiveBackTest(@TempDir Path directory) throws IOException {
@@ -377,20 +378,113 @@ class StartAndGiveBackTest {
         assertClaimStays();
     }
 
-    @ParameterizedTest
-    @CsvSource({"3, 1, true, true", "2, 1, true, false", "3, 0, true, false", "3, 1, false, false"})
-    void aGuardThatKeepsFailingFailsItsPodOnlyBeforeTheProgramHasStarted(int exits, int code, boolean waiting,
-            boolean fails) {
-        Pod pod = create(run().editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
-                .addToNodeSelector(HostProgram.FAILOVER_NODE_LABEL, "true").endSpec());
-        Instant now = time.clock().instant();
-        ContainerState agent = new ContainerState.Exited(new Attempt(uid(pod), SharedAgent.AGENT, exits - 1), exits - 1,
-                "", now, now, code, "", "");
-        ContainerState gate = new ContainerState.Running(new Attempt(uid(pod), "main", 0), 0, "", now);
-        waitsForLease = waiting;
+    @Test
+    void theLockIsTakenBeforeTheClaimAndReleasedBeforeTheFinalStatus() throws Exception {
+        reconcile(create(locked("Never")));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        reconcile(stored());
 
-        assertThat(FailingGuard.refusal(pod, Map.of(SharedAgent.AGENT, new ContainerHistory(agent, Optional.empty()),
-                "main", new ContainerHistory(gate, Optional.empty())), runtime).isPresent()).isEqualTo(fails);
+        assertThat(locks.calls).containsExactly("take 0 unclaimed", "release FAILED in phase Pending");
+        assertThat(starts).isOne();
+        assertThat(stored().getStatus().getPhase()).isEqualTo("Failed");
+    }
+
+    @Test
+    void aPodWhoseLockIsHeldElsewhereIsNeitherClaimedNorStarted() throws Exception {
+        locks.result = new ProgramLocks.Result.Waiting("the copy on server two has its lock", Duration.ofSeconds(1));
+
+        reconcile(create(locked("Never")));
+
+        assertThat(starts).isZero();
+        assertThat(stored()).matches(StartClaim::isMissing);
+        assertThat(stored().getStatus().getContainerStatuses().getFirst().getState().getWaiting().getMessage())
+                .contains("server two");
+    }
+
+    @Test
+    void aRestartInPlaceWaitsForItsOwnWriteOfTheLock() throws Exception {
+        reconcile(create(locked("Always")));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        locks.result = new ProgramLocks.Result.Waiting("its lock cannot be taken", Duration.ofSeconds(1));
+        time.advance(Duration.ofMinutes(1));
+
+        reconcile(stored());
+
+        assertThat(locks.calls).containsExactly("take 0 unclaimed", "take 1 claimed");
+        assertThat(starts).isOne();
+    }
+
+    @Test
+    void theLockOfAPodThatWasDeletedByForceIsKeptWhileItsProgramRuns() throws Exception {
+        Pod pod = create(locked("Always"));
+        reconcile(pod);
+        holdsTermination = true;
+        cache.remove(uid(pod));
+
+        var _ = node.reconcile(uid(pod));
+        assertThat(locks.calls).containsExactly("take 0 unclaimed");
+
+        containers.kill(new Attempt(uid(pod), "main", 0));
+        var _ = node.reconcile(uid(pod));
+        assertThat(locks.calls).last().asString().startsWith("release");
+    }
+
+    @Test
+    void aShutdownKeepsTheLockOfAProgramThatCouldNotBeStopped() throws Exception {
+        reconcile(create(locked("Always")));
+
+        node.reportOnly(uid(stored()));
+
+        assertThat(locks.calls).containsExactly("take 0 unclaimed");
+    }
+
+    @Test
+    void aPodWithTheGuardOfTheLastReleaseIsGivenBack() throws Exception {
+        reconcile(create(run().editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
+                .addToNodeSelector(HostProgram.FAILOVER_NODE_LABEL, "true").addNewInitContainer()
+                .withName("highlander-guard")
+                .withImage("highlander").endInitContainer().endSpec()));
+
+        assertThat(starts).isZero();
+        assertThat(stored()).matches(StartClaim::isGivenBack);
+    }
+
+    /** Notes each call, with what the store has of the pod at that moment. */
+    private final class RecordedLocks implements ProgramLocks {
+        final List<String> calls = new ArrayList<>();
+        Result result = new Result.Taken(7, new GateOptions.ServerEpoch(Path.of("/"), 1, Duration.ofSeconds(15)));
+        private boolean taken;
+
+        @Override
+        public Result take(Pod pod, int attempt) {
+            taken = true;
+            calls.add("take " + attempt + (StartClaim.isMade(stored()) ? " claimed" : " unclaimed"));
+            return result;
+        }
+
+        @Override
+        public void release(PodUid pod, Ending ending) {
+            if (taken) {
+                calls.add("release " + ending + " in phase " + stored().getStatus().getPhase());
+            }
+        }
+
+        @Override
+        public Set<PodUid> pods() {
+            return Set.of();
+        }
+
+        @Override
+        public void onLoss(Consumer<PodUid> kill) {}
+    }
+
+    private PodBuilder locked(String restartPolicy) {
+        Pod pod = run().editSpec().withRestartPolicy(restartPolicy)
+                .addToNodeSelector(HostProgram.LEASE_NODE_LABEL, "true").endSpec().build();
+        new HostProgram(HostProgram.Mode.EXCLUSIVE_RUN, "", "").applyTo(pod.getSpec(),
+                pod.getSpec().getContainers().getFirst());
+        new ProgramLock("guard.cronjob.job", Duration.ofSeconds(15), Duration.ZERO, "").applyTo(pod.getSpec());
+        return new PodBuilder(pod);
     }
 
     private void assertClaimStays() throws Exception {
@@ -418,7 +512,7 @@ class StartAndGiveBackTest {
         }
         return switch (method.getName()) {
             case "runsHostPrograms" -> true;
-            case "isWaitingForLease" -> waitsForLease;
+            case "terminate" -> holdsTermination ? null : method.invoke(containers, arguments);
             default -> method.invoke(containers, arguments);
         };
     }
@@ -427,17 +521,20 @@ class StartAndGiveBackTest {
     private PodReconciler newProcess() throws IOException {
         InstantSource clock = time.clock();
         Hooks hooks = new Hooks(prober);
-        StartHealth health = new StartHealth(directory, clock, () -> {});
+        StartHealth health = new StartHealth(directory, () -> "", clock, () -> {});
+        PodLocks podLocks = new PodLocks(locks, runtime, clock);
         ClientReferences references = new ClientReferences(client, _ -> {});
         PodVolumes volumes = new PodVolumes(runtime, references, new ClientTokens(client, clock), reports, health,
                 clock, "127.0.0.1", Map.of());
         return new PodReconciler(runtime, "127.0.0.1", new HostPorts(List.of("127.0.0.1"), time), clock, time,
                 new EpochFence(directory.resolve("epochs")),
-                new ContainerStarter(runtime, references, PodNetwork.NONE, volumes, reports, health, hooks, clock, "/",
+                new ContainerStarter(runtime, references, PodNetwork.NONE, volumes, podLocks, reports, health, hooks,
+                        clock, "/",
                         _ -> {}),
                 new RunningContainers(runtime, prober, new ContainerTerminator(runtime, hooks, _ -> {}), reports, time,
                         clock, _ -> {}),
-                reports, volumes, uid -> Optional.ofNullable(cache.get(uid)), _ -> Optional.empty(), _ -> held,
+                reports, volumes, podLocks, uid -> Optional.ofNullable(cache.get(uid)), _ -> Optional.empty(),
+                _ -> held,
                 Set.of(), Set.of());
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartHealthTest {
     @Test
     void onlyAForkOrAWriteInTheNodesFoldersCountsAgainstTheMachine(@TempDir Path directory) {
-        StartHealth health = new StartHealth(directory, InstantSource.fixed(Instant.EPOCH), () -> {});
+        StartHealth health = new StartHealth(directory, () -> "", InstantSource.fixed(Instant.EPOCH), () -> {});
         PodState work = new PodState();
         health.failed(work, new AccessDeniedException("/srv/host-path"));
         health.failed(work, new UnmappableCharacterException(1));

@@ -7,11 +7,8 @@ import static dev.highlander.controlplane.scheduler.World.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.scheduler.model.PodFacts;
-import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.Map;
@@ -243,19 +240,6 @@ class FiltersTest {
     }
 
     @Test
-    void anAgentInItsServersSharedProcessReservesNothing() {
-        PodSpecBuilder pod = new PodSpecBuilder().withHostNetwork(true)
-                .addToNodeSelector(HostProgram.NODE_LABEL, "true")
-                .addNewInitContainer().withName(SharedAgent.INSTALLER).endInitContainer()
-                .addNewInitContainer().withName(SharedAgent.AGENT).withRestartPolicy("Always").withNewResources()
-                .addToRequests("cpu", new Quantity("50m")).endResources().endInitContainer();
-        assertThat(reservedCpu(pod.build())).isEqualTo(50);
-
-        pod.addToNodeSelector(HostProgram.FAILOVER_NODE_LABEL, "true");
-        assertThat(reservedCpu(pod.build())).isZero();
-    }
-
-    @Test
     void podsGoByTheNodesResourcesAlsoAfterInitContainersAndOverhead() {
         world.node("a");
         world.pod("p",
@@ -316,10 +300,5 @@ class FiltersTest {
                 .withTopologyKey("topology.kubernetes.io/zone")
                 .withWhenUnsatisfiable(otherwise).withNewLabelSelector().addToMatchLabels("app", "x").endLabelSelector()
                 .endTopologySpreadConstraint().endSpec();
-    }
-
-    private static long reservedCpu(PodSpec spec) {
-        return PodFacts.of(new PodBuilder().withNewMetadata().withNamespace("default").withName("p").endMetadata()
-                .withSpec(spec).build()).demands().requests().milliCpu();
     }
 }

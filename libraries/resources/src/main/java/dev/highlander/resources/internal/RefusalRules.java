@@ -1,6 +1,7 @@
 package dev.highlander.resources.internal;
 
 import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.Guard;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.ProcessSpec;
@@ -36,6 +37,9 @@ public final class RefusalRules {
         if (pod.isHostProgram()) {
             rules.checkDollars(pod);
             StopSignals.refusal(pod).ifPresent(rules.refusals::add);
+        }
+        if (pod.failsOver()) {
+            pod.guard().ifPresent(rules::checkFailover);
         }
         switch (spec) {
             case ProcessSpec process -> rules.checkProcess(process, limitIsWritten);
@@ -95,6 +99,19 @@ public final class RefusalRules {
         if (text != null && TWO_DOLLARS.matcher(text).find()) {
             refuse(field, "$$", "which the program would get as `$`; write one `$` if you mean that,"
                     + " and for both use `script` or `envFile`");
+        }
+    }
+
+    private void checkFailover(Guard guard) {
+        String remedy = "but a program with `failover` has no agent, image or standby, and starts anew on another server; remove it";
+        if (guard.standbys() > 0) {
+            refuse("guard.standbys", Integer.toString(guard.standbys()), remedy);
+        }
+        if (guard.resources().isPresent()) {
+            refuse("guard.resources", "a mapping", remedy);
+        }
+        if (guard.prePull().orElse(false)) {
+            refuse("guard.prePull", "true", remedy);
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that set a server's {@link ProgramLimits}. */
@@ -20,13 +21,14 @@ public final class ProgramLimitOptions {
     @Option(names = ProgramLimits.PROGRAMS_OPTION, paramLabel = "N", description = "How many host programs a server runs at once. Runs of jobs get a tenth more. Default: 1000.")
     int programs = ProgramLimits.DEFAULT.programs();
 
-    @Option(names = ProgramLimits.FAILOVER_OPTION, paramLabel = "N", description = "How many of those may have failover. Default: 300.")
-    int failover = ProgramLimits.DEFAULT.failover();
+    @Option(names = ProgramLimits.FAILOVER_OPTION, paramLabel = "N", description = "How many of those may have failover. Default: all.")
+    @Nullable
+    Integer failover;
 
     /** Throws {@link UserError} if an option is out of range. */
     public ProgramLimits limits() {
         return new ProgramLimits(checked(ProgramLimits.PROGRAMS_OPTION, programs),
-                checked(ProgramLimits.FAILOVER_OPTION, failover));
+                checked(ProgramLimits.FAILOVER_OPTION, failover == null ? programs : failover));
     }
 
     /**

@@ -7,11 +7,13 @@ import dev.highlander.app.connect.Clusters;
 import dev.highlander.app.guard.drill.DrillResult;
 import dev.highlander.app.guard.drill.DrillScope;
 import dev.highlander.app.guard.drill.FailoverDrill;
+import dev.highlander.app.guard.drill.HostDrill;
 import dev.highlander.app.guard.drill.PodReplacement;
 import dev.highlander.app.guard.drill.storage.StorageDrill;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.LockRecords;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.base.runs.PodFacts;
@@ -192,6 +194,11 @@ public final class DrillCommand implements Callable<Integer> {
         warnings.forEach(warning -> out.println("Warning:   " + warning));
         out.flush();
         confirm();
+        if (LockRecords.serverOf(lease).isPresent()) {
+            out.println("PASSED: " + new HostDrill(client, drill, time).run(guarded.getValue(), lease,
+                    allowSameNode || withoutStandby, Objects.requireNonNullElse(timeout, START_ALLOWANCE)));
+            return ExitCode.OK;
+        }
         DrillResult result = drill.run(lease, scope, Objects.requireNonNullElse(timeout,
                 LeaseView.durationOf(lease).plus(scope.standby() ? START_ALLOWANCE : REPLACEMENT_ALLOWANCE)));
         result.lines().forEach(out::println);
@@ -214,7 +221,8 @@ public final class DrillCommand implements Callable<Integer> {
                 .filter(pod -> pod.getMetadata().getUid().equals(lease.get(Field.POD_UID))
                         && !pod.isMarkedForDeletion())
                 .findFirst().orElseThrow(() -> new IOException(noStandby + ", which is being replaced already"));
-        if (!withoutStandby && !PodReplacement.hasController(holder, lease)) {
+        // A lock has no witnesses that would show a controller, and every server runs one.
+        if (!withoutStandby && LockRecords.serverOf(lease).isEmpty() && !PodReplacement.hasController(holder, lease)) {
             throw new IOException(noStandby + ", and its Lease shows no controller that would replace the pod, so"
                     + " nothing was stopped; add either, or pass --without-standby if a controller follows it");
         }

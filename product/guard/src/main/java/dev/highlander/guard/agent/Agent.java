@@ -161,7 +161,7 @@ public final class Agent {
     }
 
     /** How long a holder whose renewals succeed, or an agent that is denied the lease, may sleep if it is woken by its gate's and its lease's changes. Zero for any other. */
-    Duration quietTime() {
+    public Duration quietTime() {
         State steady = heldEpoch > 0 ? State.RUNNING : State.WAITING;
         boolean quiet = failures == 0 && !released && last.filter(status -> status.state() == steady).isPresent();
         return quiet ? Duration.ofNanos(Math.clamp(dueAt - time.nanos(), 0, renewal().toNanos())) : Duration.ZERO;
@@ -170,6 +170,11 @@ public final class Agent {
     /** From now on it stops a program that runs, and starts none. Thread-safe. */
     public void retire() {
         retired = true;
+    }
+
+    /** Whether the present gate has ended, and its lease is known to be free of it. For the agent's thread. */
+    public boolean isReleased() {
+        return released;
     }
 
     /** Whether nothing is left to do for the present gate: its lease is released, or it has gone silent, or there is none. */

@@ -27,16 +27,14 @@ final class ContainerHost implements AgentHost {
 
     private final String address;
     private final PodFiles files;
-    private final AgentScope scope;
     private final TimeSource time;
     private final Consumer<String> log;
 
-    ContainerHost(String address, AgentContext context) {
+    ContainerHost(String address, PodFiles files, TimeSource time, Consumer<String> log) {
         this.address = address;
-        this.files = context.files();
-        this.scope = context.scope();
-        this.time = context.time();
-        this.log = context.log();
+        this.files = files;
+        this.time = time;
+        this.log = log;
     }
 
     @Override
@@ -81,9 +79,7 @@ final class ContainerHost implements AgentHost {
 
     @Override
     public Network network() {
-        UdpNetwork network = UdpNetwork.keepingSockets();
-        scope.own(network::close);
-        return network;
+        return UdpNetwork.keepingSockets();
     }
 
     @Override
@@ -91,7 +87,6 @@ final class ContainerHost implements AgentHost {
         try {
             WitnessServer server = WitnessServer.bind(InetAddress.ofLiteral(address), WitnessServer.PORT,
                     WITNESS_CONNECTIONS);
-            scope.own(server::close);
             Promises witness = new Promises(
                     new Witness(me.name(), me.podUid(), Witness.agentId(Datagrams.random()), server.host(),
                             server.port(), me.node(),

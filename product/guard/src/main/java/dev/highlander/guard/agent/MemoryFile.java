@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** A file on the agent's memory volume, which is replaced atomically. */
-record MemoryFile(Path file) implements Holder.Memory {
+/** A file in memory, which is replaced atomically. */
+public record MemoryFile(Path file) implements Holder.Memory {
     @Override
     public String load() throws IOException {
         return Files.exists(file) ? Files.readString(file) : "";

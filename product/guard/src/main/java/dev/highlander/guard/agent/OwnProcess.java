@@ -1,6 +1,5 @@
 package dev.highlander.guard.agent;
 
-import dev.highlander.guard.internal.api.SharedConnections;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -26,13 +25,18 @@ final class OwnProcess {
     static void run(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
             throws IOException, InterruptedException {
         OwnProcess process = new OwnProcess(PodAgent.leaseDuration(environment), time, clock);
-        PodAgent agent = new PodAgent(environment, shared, new AgentContext(PodFiles.OWN, new AgentScope(process::halt),
-                new SharedConnections(0), process::upkeep, Duration.ZERO, process::log, time, clock));
+        PodAgent agent = new PodAgent(environment, shared, process, time, clock);
         Runtime.getRuntime().addShutdownHook(new Thread(agent::terminateAndWait, "shutdown"));
         agent.run();
     }
 
-    private void upkeep() throws IOException {
+    /** The agent may not go on renewing without one of its threads, so an error in it ends the JVM. */
+    void start(String name, Runnable task) {
+        Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(this::halt).start(task);
+    }
+
+    /** Work for the whole JVM, which the agent repeats whenever it has read its pod. */
+    void upkeep() throws IOException {
         if (!warmedUp) {
             warmedUp = true;
             WarmUp.run(lease, time, clock);
@@ -43,13 +47,13 @@ final class OwnProcess {
     /** The watchdog starts another agent. */
     private void halt(Thread thread, Throwable error) {
         try {
-            log(AgentScope.describeExit(thread, error));
+            log("the agent exits thread=" + thread.getName() + " error=\"" + RepeatedTask.describe(error) + "\"");
         } finally {
             Runtime.getRuntime().halt(1);
         }
     }
 
-    private void log(String line) {
+    void log(String line) {
         System.err.println(clock.instant() + " " + line);
     }
 }

@@ -20,7 +20,6 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -29,10 +28,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
- * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, {@code agent} is the sidecar, and {@code serve} an {@link AgentServer}. With {@code --local} before either, the
+ * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, and {@code agent} is the sidecar. With {@code --local} before either, the
  * pod's containers are processes of this machine.
  */
 public final class PodAgent implements Agent.Listener {
@@ -46,13 +44,11 @@ public final class PodAgent implements Agent.Listener {
     /** For a request on which the restart of a program waits. */
     private static final Duration QUICK = Duration.ofSeconds(1);
 
-    private final AgentContext context;
-    private final AgentScope scope;
+    private final OwnProcess process;
+    private final TimeSource time;
     private final AgentStartup startup;
     private final Duration duration;
     private final boolean belongsToJob;
-    /** When watches and a token of its own become worth their cost, in the nanoseconds of {@link TimeSource}. */
-    private final long longLivedAt;
     private final String apiHost;
     private final int apiPort;
     private final InClusterApi api;
@@ -72,11 +68,11 @@ public final class PodAgent implements Agent.Listener {
     private String waitsFor = "?";
     private Optional<GateStatus.State> claimState = Optional.empty();
 
-    PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, AgentContext context) throws IOException {
-        TimeSource time = context.time();
-        PodFiles files = context.files();
-        this.context = context;
-        this.scope = context.scope();
+    PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, OwnProcess process, TimeSource time,
+            InstantSource clock) throws IOException {
+        PodFiles files = PodFiles.OWN;
+        this.process = process;
+        this.time = time;
         this.startup = new AgentStartup(files);
         this.duration = leaseDuration(environment);
         String name = required(environment, Variable.POD_NAME.name());
@@ -87,23 +83,22 @@ public final class PodAgent implements Agent.Listener {
         this.api = new InClusterApi(apiHost, Integer.toString(apiPort), files.authorities(),
                 new AgentTokens(files.credentials().resolve("token"), files.podCredentials().resolve("token"),
                         namespace, leaseName.replaceFirst("\\.$", ""), time),
-                duration, time, context.connections(), scope);
-        scope.own(api::close);
+                duration, time);
         this.object = new RemoteLeaseObject(api.within(this::requestTimeout, this::whileWaiting), namespace,
                 PodLayout.leaseName(leaseName, name));
         KubernetesApi background = api
                 .within(() -> Collections.max(List.of(duration.multipliedBy(2).dividedBy(3), SHORTEST_TIMEOUT)));
-        this.cache = new WatchCache(background, api::watch, this::startWatch,
+        this.cache = new WatchCache(background, api::watch, watch -> process.start("watch", watch),
                 roleChanged::release, time, this::log);
         this.belongsToJob = !environment.getOrDefault(Variable.GUARD_JOB.name(), "").isEmpty();
-        this.longLivedAt = time.nanos() + (belongsToJob ? context.shortRun().toNanos() : 0);
         this.parts = new AgentParts(environment,
                 new AgentParts.ApiServer(cache, api.within(this::requestTimeout), api.within(() -> QUICK), background,
                         object,
                         new RemoteLeaseObject(this::sendCached, namespace, PodLayout.leaseName(leaseName, name)),
                         other -> new RemoteLeaseObject(background, namespace, other)),
-                new ContainerHost(environment.getOrDefault(Variable.POD_IP.name(), ""), context), shared, this,
-                time, context.clock(), this::log);
+                new ContainerHost(environment.getOrDefault(Variable.POD_IP.name(), ""), files, time, this::log), shared,
+                this,
+                time, clock, this::log);
         this.drill = new Drill(parts.gates::current, duration, time, this::log);
         this.probes = new ProbeServer(files.grantVolume().resolve("probes"), () -> kubernetesVersion, time);
     }
@@ -128,8 +123,6 @@ public final class PodAgent implements Agent.Listener {
                         "GUARD_STORE is set, but this agent cannot reach a shared store; use the controller's image as cluster.guardImage");
             }
             OwnProcess.run(System.getenv(), Optional.empty(), new SystemTime("timer"), InstantSource.system());
-        } else if (words.contains("serve") && System.inheritedChannel() instanceof ServerSocketChannel socket) {
-            new AgentServer(socket, new SystemTime("timer"), InstantSource.system()).run(System.out);
         } else {
             System.err.println("usage: highlander-guard [--local] install|agent; it is meant to run in guarded pods");
             System.exit(2);
@@ -231,28 +224,28 @@ public final class PodAgent implements Agent.Listener {
     private void startThreads() {
         for (GuardedContainer container : parts.containers) {
             repeat("gate-events", "follow the gate", WATCH_RETRY,
-                    () -> GateEvents.follow(container.files(context.files().mainGate()), () -> {
+                    () -> GateEvents.follow(container.files(PodFiles.OWN.mainGate()), () -> {
                         changed.release();
                         gatesChanged.release();
                     }));
         }
-        new RepeatedTask("grant the gates", this::log, this::keepGates).start(scope, "gates", gatesChanged,
+        new RepeatedTask("grant the gates", this::log, this::keepGates).start(process, "gates", gatesChanged,
                 () -> parts.gates.isSteady() ? STEADY_GATES_POLL : GATES_POLL);
         repeat("probes", "serve probes", WATCH_RETRY, probes::serve);
-        startWatch(() -> repeat("lease-watch", "watch the lease", WATCH_RETRY, this::watchLease));
-        new RepeatedTask("choose witnesses, or offer to be one", this::log, parts.witnesses::maintain).start(scope,
+        repeat("lease-watch", "watch the lease", WATCH_RETRY, this::watchLease);
+        new RepeatedTask("choose witnesses, or offer to be one", this::log, parts.witnesses::maintain).start(process,
                 "witnesses", offersChanged, duration.dividedBy(6));
         // The label comes first, as clients wait for it.
         new RepeatedTask("read or label the pod", this::log, parts::labelPod, this::keepPod,
-                this::refreshToken, context.upkeep()).start(scope, "own-pod", roleChanged, duration.dividedBy(3));
-        scope.start("startup", () -> startup.await(apiHost, apiPort, this::log));
+                api::refreshToken, process::upkeep).start(process, "own-pod", roleChanged, duration.dividedBy(3));
+        process.start("startup", () -> startup.await(apiHost, apiPort, this::log));
     }
 
     /** After {@link #terminate} it goes on until every program has stopped, however long that takes. */
     void run() throws InterruptedException {
         try {
             startThreads();
-            while (!scope.hasEnded()) {
+            while (true) {
                 // A process's pod ends with its program. A release at that SIGTERM would spare the drill the lease's expiry.
                 boolean drilling = drill.pausesAgent();
                 boolean last = terminating && !drilling;
@@ -275,17 +268,6 @@ public final class PodAgent implements Agent.Listener {
         }
     }
 
-    private void startWatch(Runnable watch) {
-        scope.start("watch", () -> {
-            try {
-                TimeUnit.NANOSECONDS.sleep(longLivedAt - context.time().nanos());
-                watch.run();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt(); // the agent has ended
-            }
-        });
-    }
-
     private void watchLease() throws IOException {
         cache.follow(object.path(), event -> {
             parts.witnesses.announce(event);
@@ -293,12 +275,6 @@ public final class PodAgent implements Agent.Listener {
             object.announce(event);
             changed.release();
         });
-    }
-
-    private void refreshToken() throws IOException {
-        if (context.time().nanos() - longLivedAt >= 0) {
-            api.refreshToken();
-        }
     }
 
     private void keepPod() throws IOException {
@@ -328,10 +304,10 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void repeat(String thread, String what, Duration period, RepeatedTask.Step step) {
-        new RepeatedTask(what, this::log, step).start(scope, thread, new Semaphore(0), period);
+        new RepeatedTask(what, this::log, step).start(process, thread, new Semaphore(0), period);
     }
 
     private void log(String line) {
-        context.log().accept(line);
+        process.log(line);
     }
 }

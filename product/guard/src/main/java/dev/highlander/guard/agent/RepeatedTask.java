@@ -28,19 +28,19 @@ final class RepeatedTask {
     }
 
     /** Takes a turn after each period, or sooner when woken, for as long as the agent lives. */
-    void start(AgentScope scope, String thread, Semaphore wakeUp, Duration period) {
-        start(scope, thread, wakeUp, () -> period);
+    void start(OwnProcess process, String thread, Semaphore wakeUp, Duration period) {
+        start(process, thread, wakeUp, () -> period);
     }
 
     /** The same with a period that is asked for after each turn. */
-    void start(AgentScope scope, String thread, Semaphore wakeUp, Supplier<Duration> period) {
-        scope.start(thread, () -> {
-            while (!scope.hasEnded()) {
+    void start(OwnProcess process, String thread, Semaphore wakeUp, Supplier<Duration> period) {
+        process.start(thread, () -> {
+            while (true) {
                 runOnce();
                 try {
                     sleep(wakeUp, period.get());
                 } catch (InterruptedException _) {
-                    return; // only the end of the scope interrupts
+                    return; // nothing interrupts these threads
                 }
             }
         });

@@ -8,7 +8,8 @@ package dev.highlander.guard.gate;
  * @param stop whether the program is to stop now, in good order
  */
 public record Grant(String gate, long epoch, long deadline, boolean stop) {
-    String line() {
+    /** As the file has it. */
+    public String line() {
         return gate + " " + epoch + " " + deadline + (stop ? " stop\n" : " run\n");
     }
 }

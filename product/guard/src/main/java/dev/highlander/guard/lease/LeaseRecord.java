@@ -96,7 +96,9 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** The last epoch whose holder a drill has stopped. Only reports read it; see {@link LeaseRecord#reportedCause}. */
         DRILLED_EPOCH,
         /** The revision and image that have last become ready, separated by a comma, if the workload has standbys. The revision is a digest of an injected template, or when a process's pod was created. */
-        SERVED_REVISION;
+        SERVED_REVISION,
+        /** In the lock of a host program: a claim, and the name and epoch of the server's Lease under which it was made, separated by commas. */
+        SERVER_LEASE;
 
         private final String specName;
 
@@ -368,6 +370,6 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                 .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "")
                 .with(Field.POD_UID, "").with(Field.NODE, "").with(Field.WITNESS_TERMS, "").with(Field.WITNESSES, "")
                 .with(Field.WITNESS_QUORUM, "").with(Field.SETTLED, "").with(Field.WRITE_INTERVAL, "")
-                .with(Field.RELEASE_HASHES, "");
+                .with(Field.RELEASE_HASHES, "").with(Field.SERVER_LEASE, "");
     }
 }

@@ -19,13 +19,8 @@ import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +46,6 @@ abstract class GateContract {
     /** Starts a daemon, which ends with the test's folder, and copies the file {@code ping} to {@code pong}. */
     private static final String DAEMON = "setsid -f sh -c 'echo $$ >daemon; while [ -e daemon ] && ! cp ping pong; do sleep 0.05; done' 2>/dev/null;"
             + " until [ -s daemon ]; do sleep 0.01; done; ";
-    /** After SIGTERM it needs the file {@code go} to finish. */
-    private static final String SLOW_WORKER = "sh -c 'trap \": >signalled; until [ -e go ]; do sleep 0.05; done; : >saved; exit\" TERM; "
-            + IDLE + "'";
 
     final GateRig rig;
 
@@ -95,80 +87,113 @@ abstract class GateContract {
     }
 
     @Test
-    void aHostRunKeepsItsLeaseUntilItsSessionIsEmptyAndLeavesItsDaemon() throws Exception {
-        Process reaper = rig.runningOnHost("run", DAEMON + "until [ -e go ]; do sleep 0.05; done & : >started");
-        rig.status(status -> status.flags().contains(Flag.LINGERING));
-        assertThat(rig.statusAfter(50).state()).isEqualTo(State.RUNNING);
+    void aHostProgramCanTrapSignalsThatTheNodeIgnores() throws Exception {
+        HostRig host = new HostRig(rig);
+        Process reaper = host.start("a", "PROCESS",
+                "grep -E '^Sig(Blk|Ign)' /proc/self/status >signals; ls /proc/self/fd >fds");
+
+        assertThat(reaper.waitFor()).isZero();
+        assertThat(rig.read("signals").lines()).hasSize(2).allMatch(line -> line.endsWith("\t0000000000000000"));
+        assertThat(rig.read("fds").lines()).containsExactly("0", "1", "2", "3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 360000, run, false", "7, -1, run, false", "7, 360000, stop, false", "7, 360000, run, true"})
+    void aHostProgramStartsOnlyUnderTheLiveEpochOfItsLock(long epoch, long left, String order, boolean ended)
+            throws Exception {
+        HostRig host = new HostRig(rig);
+        host.grant(epoch, left, order);
+        if (ended) {
+            Files.createFile(host.epoch.resolve("ended"));
+        }
+
+        host.start("a", "PROCESS", IDLE).waitFor();
+
+        assertThat(host.exit("a")).startsWith("125 ");
+        assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @Test
+    void aHostRunKeepsItsEpochInUseUntilItsSessionIsEmptyAndLeavesItsDaemon() throws Exception {
+        HostRig host = new HostRig(rig);
+        host.running("a", "EXCLUSIVE_RUN", DAEMON + "until [ -e go ]; do sleep 0.05; done & : >started");
+        rig.awaitFile("a/remaining");
+        assertThat(host.isInUse()).isTrue();
 
         Files.createFile(rig.folder.resolve("go"));
-        assertThat(reaper.waitFor()).isZero();
-        assertThat(rig.status(GateStatus::ended).state()).isEqualTo(State.COMPLETED);
+        assertThat(host.exit("a")).isEqualTo("0 0 end");
+        assertThat(host.isInUse()).isFalse();
         Files.createFile(rig.folder.resolve("ping"));
         rig.awaitFile("pong");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"process", "run"})
-    void aHostProgramBehindAShellGetsTheStopSignalAndItsTime(String kind) throws Exception {
-        Process reaper = rig.runningOnHost(kind, DAEMON + "setsid -w " + SLOW_WORKER + "; : >next");
-        signal(reaper.pid(), "TERM");
-        rig.awaitFile("signalled");
-        assertThat(rig.statusAfter(30).state()).isEqualTo(State.STOPPING);
+    @Test
+    void aHostProgramWhoseLeaseIsNotRenewedGetsItsStopSignalAndIsKilledWithItsHooksChildren() throws Exception {
+        HostRig host = new HostRig(rig);
+        host.running("a", "PROCESS", "trap ': >signalled' TERM; " + IDLE);
+        assertThat(host.hook("a", "trap '' TERM; " + DAEMON).waitFor()).isZero();
 
-        Files.createFile(rig.folder.resolve("go"));
-        assertThat(reaper.waitFor()).isEqualTo(143);
-        assertThat(rig.folder.resolve("saved")).exists();
-        assertThat(rig.folder.resolve("next")).doesNotExist();
-        assertThat(rig.hasEnded("daemon")).isEqualTo(kind.equals("process"));
-    }
+        host.stopRenewing();
 
-    /** The pool is no shell, and outlives the signal until its task has ended. */
-    @ParameterizedTest
-    @CsvSource({"process, TERM", "process, USR1", "run, USR1"})
-    void aHostProgramsStopSignalDescendsThroughShellsAndEndsAtAPool(String kind, String name) throws Exception {
-        Files.writeString(rig.folder.resolve("pool"),
-                """
-                        $SIG{$ARGV[0]} = sub { system "echo pool >>steps" };
-                        if (!fork) { exec "sh", "-c", "trap 'echo task >>steps; exit' $ARGV[0]; : >started; while :; do sleep 0.05; done" }
-                        select undef, undef, undef, 0.05 until -e "go";
-                        system "echo finished >>steps";
-                        """);
-        Process reaper = rig.runningOnHost(kind,
-                "sh -c 'trap : " + name + "; perl pool " + name + " | tee; true'; true",
-                "--stop-signal", name);
-        signal(reaper.pid(), "TERM");
-        rig.awaitFile("steps");
-        assertThat(rig.statusAfter(60).state()).isEqualTo(State.STOPPING);
-        assertThat(rig.folder.resolve("steps")).hasContent("pool");
-
-        Files.createFile(rig.folder.resolve("go"));
-        reaper.waitFor();
-        assertThat(rig.folder.resolve("steps")).hasContent("pool\nfinished\ntask");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"lease", "gate", "reaper"})
-    void aHostRunsDaemonIsDeadBeforeTheAgentLearnsOfALoss(String lost) throws Exception {
-        Process reaper = rig.runningOnHost("run", DAEMON + IDLE);
-        switch (lost) {
-            case "lease" -> rig.grant(2, HOUR);
-            case "gate" -> signal(reaper.children().findFirst().orElseThrow().pid(), "KILL");
-            default -> signal(reaper.pid(), "KILL");
-        }
-        rig.status(status -> status.ended() || status.liveness() == GateStatus.Liveness.DEAD);
+        assertThat(host.exit("a")).startsWith(Gate.LEASE_LOST + " ");
+        assertThat(rig.folder.resolve("signalled")).exists();
         assertThat(rig.hasEnded("daemon")).isTrue();
+        assertThat(host.epoch.resolve("ended")).exists();
+    }
+
+    /** Its own deadline is an hour away, and the reaper is paused because it would wake the gate. */
+    @Test
+    void theFirstGateThatSeesTheEndKillsTheProgramOfAGateThatGetsNoTurn() throws Exception {
+        HostRig host = new HostRig(rig);
+        host.grantForAnHour();
+        Process reaper = host.running("a", "PROCESS", "echo $PPID >gate.pid; echo $$ >main; " + IDLE);
+        signal(reaper.pid(), "STOP");
+        signal(Long.parseLong(rig.read("gate.pid")), "STOP");
+
+        host.grant(HostRig.EPOCH, -1, "run");
+        host.start("b", "PROCESS", "true").waitFor();
+
+        eventually().until(() -> rig.hasEnded("main"));
     }
 
     @Test
-    void aHostProgramsGateCountsAsAliveUntilItsReaperHasFinished() throws Exception {
-        Process reaper = rig.runningOnHost("process", "echo $PPID >gate.pid; " + IDLE);
+    void theKernelKillsAPausedGateAndItsProgramAtTheDeadline() throws Exception {
+        HostRig host = new HostRig(rig);
+        Process reaper = host.running("a", "PROCESS", "echo $PPID >gate.pid; echo $$ >main; " + IDLE);
         signal(reaper.pid(), "STOP");
-        signal(Long.parseLong(rig.read("gate.pid")), "KILL");
-        eventually().until(() -> rig.hasEnded("gate.pid"));
-        assertThat(rig.files.status().orElseThrow().liveness()).isEqualTo(GateStatus.Liveness.ALIVE);
+        signal(Long.parseLong(rig.read("gate.pid")), "STOP");
 
+        host.stopRenewing();
+
+        eventually().until(() -> rig.hasEnded("main"));
+        assertThat(host.isInUse()).as("until the reaper has looked for other processes").isTrue();
         signal(reaper.pid(), "CONT");
-        assertThat(reaper.waitFor()).isEqualTo(137);
+        assertThat(host.exit("a")).startsWith(Gate.LEASE_LOST + " ");
+    }
+
+    @Test
+    void theEndOfOneHostProgramLeavesTheOthersOfItsEpochRunning() throws Exception {
+        HostRig host = new HostRig(rig);
+        host.running("a", "PROCESS", ": >started; until [ -e go ]; do sleep 0.05; done");
+        host.start("b", "EXCLUSIVE_RUN", "true").waitFor();
+
+        Files.createFile(rig.folder.resolve("go"));
+
+        assertThat(host.exit("a")).isEqualTo("0 0 end");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "gate", "reaper"})
+    void aHostRunsDaemonIsDeadBeforeItsEpochIsUnusedAfterALoss(String lost) throws Exception {
+        HostRig host = new HostRig(rig);
+        Process reaper = host.running("a", "EXCLUSIVE_RUN", DAEMON + IDLE);
+        switch (lost) {
+            case "lock" -> Files.writeString(rig.folder.resolve("a/control"), "l00000000000000\n");
+            case "gate" -> signal(reaper.children().findFirst().orElseThrow().pid(), "KILL");
+            default -> signal(reaper.pid(), "KILL");
+        }
+        eventually().until(() -> !host.isInUse());
+        assertThat(rig.hasEnded("daemon")).isTrue();
     }
 
     @Test
@@ -359,17 +384,14 @@ abstract class GateContract {
     }
 
     /** The reaper is paused first, because it would wake the gate, which would put the session on the fuse. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theReaperKillsASessionThatItsDeadGateNeverSaw(boolean stopping) throws Exception {
-        Process reaper = rig.runningOnHost("process",
+    @Test
+    void theReaperKillsASessionThatItsDeadGateNeverSaw() throws Exception {
+        HostRig host = new HostRig(rig);
+        host.grantForAnHour();
+        Process reaper = host.running("a", "PROCESS",
                 "trap '' TERM; echo $PPID >gate.pid; : >started; until [ -e go ]; do sleep 0.05; done; "
                         + "setsid sh -c 'echo $$ >unseen; : >escaped; exec sleep 1000' & wait");
         long gate = Long.parseLong(rig.read("gate.pid"));
-        if (stopping) {
-            signal(reaper.pid(), "TERM");
-            rig.status(State.STOPPING);
-        }
         signal(reaper.pid(), "STOP");
         signal(gate, "STOP");
         Files.createFile(rig.folder.resolve("go"));
@@ -378,7 +400,7 @@ abstract class GateContract {
         signal(gate, "KILL");
         signal(reaper.pid(), "CONT");
 
-        assertThat(reaper.waitFor()).isEqualTo(137);
+        assertThat(host.exit("a")).startsWith("137 ");
         assertThat(rig.hasEnded("unseen")).isTrue();
     }
 
@@ -436,54 +458,6 @@ abstract class GateContract {
         assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
         assertThat(rig.folder.resolve("clean")).exists();
         assertThat(rig.status(State.DONE).flags()).contains(Flag.NOT_RENEWED);
-    }
-
-    @Test
-    void aLinkEndsItsAgentWhenItsWatchdogDies() throws Exception {
-        try (ServerSocketChannel agents = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            agents.bind(UnixDomainSocketAddress.of(rig.folder.resolve("agents")));
-            Process watchdog = rig.watchdog("echo $$ >link; exec bin/highlander-gate link agents gate/status");
-            try (SocketChannel _ = agents.accept()) {
-                watchdog.destroyForcibly();
-
-                eventually().until(() -> rig.hasEnded("link"));
-            }
-        }
-    }
-
-    @Test
-    void theAgentProcessDiesWithItsKeeper() throws Exception {
-        Process keeper = keeper("echo $$ >main; " + IDLE);
-        rig.awaitFile("started");
-
-        keeper.destroyForcibly();
-
-        eventually().until(() -> rig.hasEnded("main"));
-    }
-
-    @Test
-    void theKeeperKillsASilentAgentProcessBeforeItStartsAnother() throws Exception {
-        Process keeper = keeper(
-                "[ -e main ] && { [ -e /proc/$(cat main) ] && : >both; exit 0; }; echo $$ >main; echo; exec sleep 1000");
-
-        assertThat(keeper.waitFor()).isZero();
-        assertThat(rig.folder.resolve("both")).doesNotExist();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aKeeperRemovesOnlyItsOwnSocket(boolean replaced) throws Exception {
-        Process keeper = keeper(": >started; until [ -e go ]; do sleep 0.05; done");
-        rig.awaitFile("started");
-        Path socket = rig.folder.resolve("agents");
-        if (replaced) {
-            Files.move(Files.createFile(rig.folder.resolve("later")), socket, StandardCopyOption.ATOMIC_MOVE);
-        }
-
-        Files.createFile(rig.folder.resolve("go"));
-
-        assertThat(keeper.waitFor()).isZero();
-        assertThat(Files.exists(socket)).isEqualTo(replaced);
     }
 
     @Test
@@ -731,11 +705,7 @@ abstract class GateContract {
                 rig.files.options(lease, grace), List.of("--", "sh", "-c", script)));
     }
 
-    private Process keeper(String agentProcess) throws IOException {
-        return rig.start(List.of(rig.tools.program().toString(), "keep", "agents", "--", "sh", "-c", agentProcess));
-    }
-
-    private static long bootClock() throws IOException {
+    static long bootClock() throws IOException {
         return Long.parseLong(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", ""));
     }
 }

@@ -26,6 +26,7 @@ final class GateRig implements AutoCloseable {
     final GateTools tools;
     final GateFiles files;
     private final List<ProcessHandle> started = new ArrayList<>();
+    private final List<Runnable> closeActions = new ArrayList<>();
 
     GateRig(Path folder) throws IOException {
         this.folder = folder;
@@ -54,17 +55,6 @@ final class GateRig implements AutoCloseable {
         grant(1, HOUR);
         awaitFile("started");
         return gate;
-    }
-
-    /** Like {@link #running}, for a host program, whose kind is {@code process} or {@code run}. Returns the gate's reaper. */
-    Process runningOnHost(String kind, String script, String... options) throws IOException {
-        List<String> command = container(script);
-        command.add(command.indexOf("--"), "--host-" + kind);
-        command.addAll(command.indexOf("--"), List.of(options));
-        Process reaper = start(command);
-        grant(1, HOUR);
-        awaitFile("started");
-        return reaper;
     }
 
     Process probe(String kind, String... action) throws IOException {
@@ -147,8 +137,13 @@ final class GateRig implements AutoCloseable {
         }
     }
 
+    void onClose(Runnable action) {
+        closeActions.add(action);
+    }
+
     @Override
     public void close() {
+        closeActions.forEach(Runnable::run);
         started.stream().flatMap(process -> Stream.concat(process.descendants(), Stream.of(process))).toList()
                 .forEach(ProcessHandle::destroyForcibly);
         ProcessHandle.allProcesses().filter(this::worksInFolder).forEach(ProcessHandle::destroyForcibly);

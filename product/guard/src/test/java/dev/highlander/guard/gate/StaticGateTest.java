@@ -10,11 +10,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
-import java.nio.channels.Channels;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -138,23 +133,6 @@ class StaticGateTest extends GateContract {
         Process second = rig.start(command);
         rig.holdUntil("started");
         assertThat(second.waitFor()).isEqualTo(Gate.LEASE_LOST);
-    }
-
-    @Test
-    void aLinkTellsNothingToAnotherUsersSocket() throws Exception {
-        assumeRoot();
-        Path socket = rig.folder.resolve("agents");
-        try (ServerSocketChannel agents = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
-            agents.bind(UnixDomainSocketAddress.of(socket));
-            Files.setPosixFilePermissions(socket, PosixFilePermissions.fromString("rwxrwxrwx"));
-            Process link = rig.start(
-                    List.of("setpriv", "--reuid", "999", "bin/highlander-gate", "link", "agents", "./status"));
-            try (SocketChannel connection = agents.accept()) {
-                assertThat(Channels.newInputStream(connection).read()).isEqualTo(-1);
-            }
-            assertThat(link.waitFor()).isEqualTo(125);
-        }
-        assertThat(rig.read("log")).contains("belongs to another user");
     }
 
     private static long gateOf(Process container) {

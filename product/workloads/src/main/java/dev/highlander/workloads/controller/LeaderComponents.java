@@ -1,6 +1,7 @@
 package dev.highlander.workloads.controller;
 
 import dev.highlander.guard.internal.witness.UdpNetwork;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -27,6 +28,8 @@ import dev.highlander.workloads.guard.failover.PodPlacement;
 import dev.highlander.workloads.guard.failover.RemovalTrial;
 import dev.highlander.workloads.guard.failover.StorageReader;
 import dev.highlander.workloads.guard.lease.GuardTarget;
+import dev.highlander.workloads.guard.lease.LeaseFollower;
+import dev.highlander.workloads.guard.lease.ServerLeaseFollowers;
 import dev.highlander.workloads.guard.storage.VolumeClassifier;
 import dev.highlander.workloads.host.BootStarts;
 import dev.highlander.workloads.host.ServerPlacement;
@@ -45,6 +48,7 @@ import dev.highlander.workloads.report.notify.WorkloadObserver;
 import dev.highlander.workloads.report.timeline.TimelineWriter;
 import dev.highlander.workloads.sets.PersistentSupervisor;
 import dev.highlander.workloads.sets.ServiceSupervisor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -67,18 +71,27 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
         ClusterCache cache = new ClusterCache(storage, context.time);
         Holds holds = new Holds(leader.reader(), leader.api(), new DetachWait(cache, context.heartbeats),
                 context.clock);
+        long termStart = context.time.nanos();
+        ServerLeaseFollowers serverLeases = new ServerLeaseFollowers(context.leases.all(),
+                () -> context.leases.synced(ServerEpoch.NAMESPACE), context.watchedLeases,
+                name -> new LeaseFollower(ServerEpoch.NAMESPACE, name,
+                        each -> leader.reader().leaseObject(ServerEpoch.NAMESPACE, each),
+                        context.watchedLeases, new UdpNetwork(), termStart, context.time),
+                (name, record) -> leader.api().writeLease(ServerEpoch.NAMESPACE, name, record), context.clock);
         FailoverController failovers = new FailoverController(key -> target(context, key),
-                new GuardObserver(cache, context.watchedLeases, UdpNetwork::new,
+                new GuardObserver(cache, context.watchedLeases, UdpNetwork::new, serverLeases,
                         context.heartbeats, leader.memory(), context.clock, context.time),
                 context.guards,
                 new GuardExecutor(leader.api(), leader.events(), placement,
                         new OutageRecorder(leader.api()::patchPod, leader.memory()),
                         new RemovalTrial(leader.api()::dryRunForceDelete, leader.api()::patchPod, leader.memory(),
                                 context.time),
-                        cache, holds),
+                        cache, holds, serverLeases),
                 new GuardEvents(leader.events(), context.listener, leader.memory()), requeue,
                 new MarkerCleaner(leader.reader(), leader.api(), holds, context.clock), authority,
                 context.settings.workers(), context.time);
+        serverLeases.feed(failovers::enqueueServer,
+                lock -> context.holders.workloadOf(lock).ifPresent(key -> failovers.enqueueAfter(key, Duration.ZERO)));
         Consumer<WorkloadKey> forget = key -> {
             failovers.forget(key);
             context.memory.forget(key);

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.controller;
 
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
@@ -247,6 +248,7 @@ public final class LeaderTerm implements AutoCloseable {
         if (renewal) {
             return;
         }
+        ServerEpoch.nameIn(lease).ifPresent(parts.failovers()::enqueueServer);
         Optional<WorkloadKey> owner = context.holders.workloadOf(lease);
         if (owner.isPresent()) {
             enqueue(owner.get());

@@ -145,8 +145,10 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         books.status().write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
                 supervision.fault().or(config::fault).or(guard::fault).or(() -> unmountedClaim(snapshot))),
                 provisioner.warning(snapshot.key()).or(prePull::warning));
-        // A guard's rights and token are repaired without an event.
-        return (guard.isGuarded() ? plan.requeue(Plan.RESYNC) : plan).requeue(supervision.requeueAfter())
+        // An agent's rights and token are repaired without an event.
+        boolean failsOver = snapshot.rendering().filter(rendering -> rendering.spec().template().failsOver())
+                .isPresent();
+        return (guard.isGuarded() && !failsOver ? plan.requeue(Plan.RESYNC) : plan).requeue(supervision.requeueAfter())
                 .requeue(config.pollAfter())
                 .requeue(prePull.requeueAfter())
                 .requeue(supervision.fault().map(_ -> Plan.RESYNC)).requeueAfter();

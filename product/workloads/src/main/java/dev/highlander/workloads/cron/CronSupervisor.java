@@ -91,7 +91,7 @@ public final class CronSupervisor implements KindSupervisor {
     /** A gate that waits for its lease looks like a program that runs, even if its agent keeps failing. */
     private static Optional<Fault> findStuckGuard(List<Pod> pods) {
         for (Pod pod : pods) {
-            Optional<String> cause = new PodFacts(pod).running() && GuardedPod.isGuarded(pod.getSpec())
+            Optional<String> cause = new PodFacts(pod).running() && GuardedPod.hasAgent(pod.getSpec())
                     ? StuckGuard.of(pod)
                     : Optional.empty();
             if (cause.isPresent()) {

@@ -78,14 +78,7 @@ public final class ServerPlacement {
     /** Adds a preference for the best servers to a pod that is not scheduled yet. */
     public void steer(WorkloadKey key, Pod pod) {
         Servers candidates = otherServers(pod);
-        Set<String> avoided = new HashSet<>(guards.of(key).lostNodes());
-        if (key.kind() == WorkloadKind.PROCESS) {
-            for (Pod other : cache.podsOf(key)) {
-                if (!other.getMetadata().getName().equals(pod.getMetadata().getName())) {
-                    avoided.add(other.getSpec().getNodeName());
-                }
-            }
-        }
+        Set<String> avoided = guards.of(key).lostNodes();
         ServerRanking ranking = new ServerRanking(
                 candidates.silent(), candidates.unable(), recentFailedStarts(key), otherFailures(key, pod),
                 avoided, new MarkedObject(pod).annotation(StartClaim.FAILOVER),
@@ -124,8 +117,10 @@ public final class ServerPlacement {
 
     private void place(Snapshot snapshot, Pod unclaimed) {
         String server = unclaimed.getSpec().getNodeName();
-        // The gate of a guarded pod is opened by the FailoverController.
-        if (SchedulingGate.isWaiting(unclaimed) && !GuardedPod.isGuarded(unclaimed.getSpec())) {
+        if (server == null && HostProgram.needsOldServer(unclaimed.getSpec())
+                && snapshot.key().kind() == WorkloadKind.PROCESS) {
+            leader.api().forceDelete(unclaimed); // a leader of 0.10.0 has made it, and no server may be left for it
+        } else if (SchedulingGate.isWaiting(unclaimed) && !GuardedPod.hasAgent(unclaimed.getSpec())) {
             Pod pod = new PodBuilder(unclaimed).build();
             steer(snapshot.key(), pod);
             leader.api().openGate(pod);
@@ -171,7 +166,7 @@ public final class ServerPlacement {
         }
         if (facts.phase().equals("Pending") && GuardedPod.isGuarded(pod.getSpec())
                 && isSilent(pod.getSpec().getNodeName()) && otherServers(pod).isAnyLive()) {
-            // No lease will expire and tell the guard of this loss. If the pod has one after all, its successor waits for it.
+            // If the pod has its lock, its successor waits until that server's lease has expired.
             withdraw(snapshot, pod, "does not answer");
         } else if (hasBetterServer(snapshot.key(), pod, last)) {
             return plan.with(

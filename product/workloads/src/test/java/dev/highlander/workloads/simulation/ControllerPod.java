@@ -26,6 +26,7 @@ import dev.highlander.workloads.guard.lease.GuardReports;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.GuardTarget;
 import dev.highlander.workloads.guard.lease.LeaseWatch;
+import dev.highlander.workloads.guard.lease.NoServers;
 import dev.highlander.workloads.guard.lease.Timings;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
 import dev.highlander.workloads.guard.storage.VolumeClassifier;
@@ -77,7 +78,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
         term = Optional.of(new Term(
                 new GuardObserver(
                         new ClusterCache(new StorageReader(this, VolumeClassifier.DEFAULT), cluster),
-                        watch, () -> cluster.mistake.decorate(cluster.networkFrom(node())),
+                        watch, () -> cluster.mistake.decorate(cluster.networkFrom(node())), NoServers.followers(),
                         new NodeHeartbeats(this, Optional.empty(), watch, cluster), memory,
                         cluster.clock, cluster),
                 new GuardCache(cluster.clock, cluster, memory)));

@@ -1,12 +1,12 @@
 package dev.highlander.controlplane.apiserver.access;
 
-import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.identity.User;
+import java.util.Arrays;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Kubernetes' Node authorizer. A node may manage its own Node, its Lease and the pods bound to it, and read the objects
@@ -92,12 +92,16 @@ public final class NodeAuthorizer implements Authorizer {
         };
     }
 
-    /** What our agent needs as Service proxy, cluster DNS and volume provisioner. docs/security.md lists these. */
+    /** What our agent needs as Service proxy, cluster DNS and volume provisioner, and for failover. docs/security.md lists these. */
     private boolean agentMay(String node, Attributes asked) {
         return switch (key(asked)) {
             case ":namespaces", "discovery.k8s.io:endpointslices" -> is(asked, "list", "watch");
             case ":services" -> is(asked, "create") && asked.namespace().equals("kube-system");
             case "storage.k8s.io:storageclasses" -> is(asked, "get");
+            case "coordination.k8s.io:leases" -> NodeLeases.isOfServer(node, asked.namespace(), asked.name())
+                    ? is(asked, "get", "create", "update", "patch")
+                    : is(asked, "get", "patch")
+                            && new NodeLeases(cluster).isLockOf(node, asked.namespace(), asked.name());
             case ":persistentvolumeclaims" -> is(asked, "list", "watch") || (is(asked, "patch")
                     && isProvisionerOf(node, cluster.get("persistentvolumeclaims", asked.namespace(), asked.name())));
             case ":persistentvolumes" ->

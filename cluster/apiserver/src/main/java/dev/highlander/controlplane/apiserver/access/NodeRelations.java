@@ -6,6 +6,7 @@ import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+
 /** Finds the objects that a node needs for its pods, like the graph of Kubernetes' Node authorizer. */
 record NodeRelations(ClusterReader cluster) {
     /** The fields of a PersistentVolume's source that name a Secret for the node, and not for a controller. */
@@ -45,7 +46,7 @@ record NodeRelations(ClusterReader cluster) {
     }
 
     /** Mirror pods do not count, because the node writes them itself. */
-    private boolean anyPod(String node, String namespace, Predicate<ObjectNode> condition) {
+    boolean anyPod(String node, String namespace, Predicate<ObjectNode> condition) {
         return !namespace.isEmpty() && cluster.list("pods", namespace).stream().anyMatch(pod -> isOn(node, pod)
                 && !pod.at("/metadata/annotations").has("kubernetes.io/config.mirror") && condition.test(pod));
     }

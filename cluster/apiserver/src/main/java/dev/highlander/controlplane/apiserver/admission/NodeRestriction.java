@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.access.Authorizer;
 import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
+import dev.highlander.controlplane.apiserver.access.NodeLeases;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Subresource;
@@ -60,8 +61,10 @@ public final class NodeRestriction implements AdmissionStep {
             case "pods" -> NodePodRules.checkPod(write);
             case "serviceaccounts" -> NodePodRules.checkToken(write, authorizer);
             case "leases.coordination.k8s.io" ->
-                write.require(request.name().equals(node) && request.namespace().equals("kube-node-lease"),
-                        "can only write the Lease of its own name in kube-node-lease");
+                write.require((request.name().equals(node) && request.namespace().equals("kube-node-lease"))
+                        || NodeLeases.isOfServer(node, request.namespace(), request.name())
+                        || new NodeLeases(cluster).isLockOf(node, request.namespace(), request.name()),
+                        "can only write the Lease of its own name in kube-node-lease, those of its server, and its programs' locks");
             case "csinodes.storage.k8s.io" ->
                 write.require(request.name().equals(node), "can only write the CSINode of its own name");
             case "certificatesigningrequests.certificates.k8s.io" -> checkSigningRequest(write);

@@ -24,7 +24,7 @@ public final class Hooks {
             throws InterruptedException {
         ProbeResult result;
         if (hook.getExec() != null) {
-            result = prober.exec(attempt, hook.getExec(), bound);
+            result = prober.execHook(attempt, hook.getExec(), bound);
         } else if (hook.getHttpGet() != null) {
             result = prober.http(attempt, container, hook.getHttpGet(),
                     bound.isPositive() ? bound : Duration.ofMillis(1));

@@ -78,11 +78,24 @@ public final class Prober implements AutoCloseable {
 
     /** Runs an exec probe, which succeeds on exit code 0 within the timeout. */
     ProbeResult exec(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
+        return run(command -> runtime.probe(attempt, command), action, timeout);
+    }
+
+    /** The same for a hook, whose children may outlive it. */
+    ProbeResult execHook(Attempt attempt, ExecAction action, Duration timeout) throws InterruptedException {
+        return run(command -> runtime.exec(attempt, command), action, timeout);
+    }
+
+    private interface Starter {
+        Execution start(List<String> command) throws StartRefused, IOException;
+    }
+
+    private static ProbeResult run(Starter starter, ExecAction action, Duration timeout) throws InterruptedException {
         List<String> command = action.getCommand() == null ? List.of() : action.getCommand();
         if (command.isEmpty()) {
             return ProbeResult.bad("no command was given");
         }
-        try (Execution execution = runtime.exec(attempt, command)) {
+        try (Execution execution = starter.start(command)) {
             execution.input().close();
             CompletableFuture<String> output = CompletableFuture.supplyAsync(() -> head(execution.output()),
                     task -> Thread.ofPlatform().daemon().name("node-exec-output").start(task));

@@ -50,19 +50,9 @@ public interface ContainerRuntime extends AutoCloseable {
         return ProgramLimits.DEFAULT;
     }
 
-    /** Whether one process runs the agents of all host programs with {@code failover}. */
-    default boolean sharesAgents() {
-        return false;
-    }
-
-    /** Starts that process if necessary, and returns whether a pod that needs it should wait a moment longer. */
-    default boolean isAgentProcessStarting() {
-        return false;
-    }
-
-    /** Whether a host program's gate runs, and has not started the program yet. */
-    default boolean isWaitingForLease(Attempt attempt) {
-        return false;
+    /** Why no host program can start here; empty if nothing is known against that. */
+    default String hostProgramProblem() {
+        return "";
     }
 
     /** The PIDs that a run of a host program still waits for, after its command has exited. */
@@ -165,6 +155,11 @@ public interface ContainerRuntime extends AutoCloseable {
         start(launch);
     }
 
+    /** Records a host program's attempt as successful without running it, because another pod has done its work. */
+    default void skip(Attempt attempt, String message) throws IOException {
+        throw new IOException("this node runs no host programs");
+    }
+
     /** Where the logs of host programs outlive their pods, if it runs any. Its type is no API. */
     default Optional<LogArchive> logArchive() {
         return Optional.empty();
@@ -175,6 +170,21 @@ public interface ContainerRuntime extends AutoCloseable {
 
     /** Sends SIGTERM to a container's main process, without waiting. Does nothing if it is not running. */
     void terminate(Attempt attempt) throws IOException;
+
+    /** The same for a caller that will kill the container after this time. A host program's gate times its last signal by that. */
+    default void terminate(Attempt attempt, Duration grace) throws IOException {
+        terminate(attempt);
+    }
+
+    /** Has a host program killed at once, without waiting. It exits as after the loss of its lease. */
+    default void killForLostLock(Attempt attempt) throws IOException {
+        throw new IOException("this node runs no host programs");
+    }
+
+    /** Whether a host program that has exited did not end of its own accord. */
+    default boolean wasStopped(Attempt attempt) throws IOException {
+        return false;
+    }
 
     /** Whether a shutdown of the machine or the service signalled an exited container directly, bypassing the agent. */
     default boolean wasInterrupted(Attempt attempt) {
@@ -193,7 +203,7 @@ public interface ContainerRuntime extends AutoCloseable {
 
     /** Terminates a container, and kills it after the grace period. Returns once all its processes are gone. */
     default void stop(Attempt attempt, Duration grace) throws IOException, InterruptedException {
-        terminate(attempt);
+        terminate(attempt, grace);
         if (!awaitExit(attempt, grace)) {
             kill(attempt);
         }
@@ -210,6 +220,11 @@ public interface ContainerRuntime extends AutoCloseable {
     /** Runs a command inside a running container, without a terminal. */
     default Execution exec(Attempt attempt, List<String> command) throws StartRefused, IOException {
         return exec(attempt, command, false);
+    }
+
+    /** The same for an exec probe. A host program's gate kills what that leaves behind. */
+    default Execution probe(Attempt attempt, List<String> command) throws StartRefused, IOException {
+        return exec(attempt, command);
     }
 
     /**

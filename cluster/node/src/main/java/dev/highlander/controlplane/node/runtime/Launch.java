@@ -17,10 +17,11 @@ import java.util.Optional;
  * @param sharing the PID namespace settings
  * @param console the stdin and TTY settings
  * @param host the settings of a host program; their type is no API
+ * @param gate the options of a host program's gate
  */
 public record Launch(Attempt attempt, int streak, String podName, Map<String, String> labels, Program program,
         List<Mount> mounts, RunAs runAs, Rights rights, Limits limits, Sharing sharing, Console console,
-        Optional<HostProgram> host) {
+        Optional<HostProgram> host, GateOptions gate) {
     public Launch {
         mounts = List.copyOf(mounts);
     }
@@ -29,13 +30,19 @@ public record Launch(Attempt attempt, int streak, String podName, Map<String, St
     public Launch(Attempt attempt, int streak, String podName, Map<String, String> labels, Program program,
             List<Mount> mounts, RunAs runAs, Rights rights, Limits limits, Sharing sharing, Console console) {
         this(attempt, streak, podName, labels, program, mounts, runAs, rights, limits, sharing, console,
-                Optional.empty());
+                Optional.empty(), GateOptions.DEFAULT);
     }
 
     /** A copy with another program and user. */
     public Launch with(Program otherProgram, RunAs otherUser) {
         return new Launch(attempt, streak, podName, labels, otherProgram, mounts, otherUser, rights, limits, sharing,
-                console, host);
+                console, host, gate);
+    }
+
+    /** A copy with other options for its gate. */
+    public Launch with(GateOptions options) {
+        return new Launch(attempt, streak, podName, labels, program, mounts, runAs, rights, limits, sharing, console,
+                host, options);
     }
 
     /** Whether it is a host program that gets no namespaces and no mounts. */

@@ -2,7 +2,6 @@ package dev.highlander.controlplane.scheduler.model;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.highlander.host.SharedAgent;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
@@ -36,7 +35,7 @@ final class PodResources {
         }
         Resources sidecars = Resources.NONE;
         Resources starting = Resources.NONE;
-        for (Container container : SharedAgent.reservingInitContainers(spec)) {
+        for (Container container : requireNonNullElse(spec.getInitContainers(), List.<Container>of())) {
             Resources request = request(container, assume);
             if ("Always".equals(container.getRestartPolicy())) {
                 running = running.plus(request);

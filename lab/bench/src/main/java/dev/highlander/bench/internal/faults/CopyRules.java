@@ -14,8 +14,8 @@ final class CopyRules {
     private static final double AFTER_LEASE = 5;
     /** A server that has returned is a witness again after this and one lease. Until then, a second fault overlaps the first. */
     private static final double RECOVERY = 25;
-    /** A shorter lease may expire before the keeper has replaced the agent process. */
-    private static final double OUTLASTS_KEEPER = 10;
+    /** A shorter lease may expire before systemd has restarted {@code up}. */
+    private static final double OUTLASTS_RESTART = 10;
     /** An order waits while there is no leader or no database. */
     private static final double AFTER_ORDER = 150;
     /** A copy records its life once a second, so it may have lived this much longer than it says. */
@@ -75,9 +75,11 @@ final class CopyRules {
         if (program.failsOver() && serverHad("cut", copy, leaseBegin, latest)) {
             return "cut";
         }
-        if (program.failsOver() && evidence.lease < OUTLASTS_KEEPER
-                && serverHad("freeze_agent", copy, leaseBegin, latest)) {
-            return "freeze_agent";
+        if (program.failsOver() && serverHad("freeze_up", copy, leaseBegin, latest)) {
+            return "freeze_up";
+        }
+        if (program.failsOver() && evidence.lease < OUTLASTS_RESTART && serverHad("kill_up", copy, leaseBegin, latest)) {
+            return "kill_up";
         }
         String order = program.isWorker() ? useOrder(copy, earliest - AFTER_ORDER, latest) : null;
         if (order != null) {
@@ -107,7 +109,7 @@ final class CopyRules {
         for (Action order : unusedOrders) {
             boolean stops = switch (order.kind()) {
                 case "deploy" -> true;
-                case "restart", "suspend" -> order.target().equals(program.name());
+                case "restart", "suspend", "force_delete" -> order.target().equals(program.name());
                 case "drain" -> program.failsOver() && order.target().equals(copy.server());
                 default -> false;
             };

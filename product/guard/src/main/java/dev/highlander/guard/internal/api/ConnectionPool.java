@@ -1,36 +1,44 @@
 package dev.highlander.guard.internal.api;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 
 /** The connections to one server. They are used in turn, so each new watch keeps a spare one from going idle for long. Thread-safe. */
 final class ConnectionPool {
     private static final int MOST_IDLE = 2;
+    /** A server sends tickets with each handshake, and Java would keep them for a day. */
+    private static final int MOST_SESSIONS = 4;
 
     private final String host;
     private final int port;
     private final Path authorities;
-    private final SharedConnections shared;
     // Guarded by this: all below.
     private final Deque<HttpConnection> idle = new ArrayDeque<>();
     private final Set<HttpConnection> busy = new HashSet<>();
+    private String trustedPem;
     private SSLSocketFactory tls;
     private boolean closed;
-    /** False once an idle connection has failed, as the spare ones are older still. */
-    private boolean usesSpares = true;
 
-    ConnectionPool(String host, int port, Path authorities, SharedConnections shared) throws IOException {
+    ConnectionPool(String host, int port, Path authorities) throws IOException {
         this.host = host;
         this.port = port;
         this.authorities = authorities;
-        this.shared = shared;
-        this.tls = shared.trusting(Files.readString(authorities), authorities);
+        this.trustedPem = Files.readString(authorities);
+        this.tls = trusting(trustedPem);
     }
 
     /** An idle connection, or else one that is yet to connect. Give it back by {@link #release}. */
@@ -38,7 +46,7 @@ final class ConnectionPool {
         if (closed) {
             throw new IOException("the client is closed");
         }
-        HttpConnection connection = idle.isEmpty() ? spareOrNew() : idle.remove();
+        HttpConnection connection = idle.isEmpty() ? new HttpConnection(tls, host, port) : idle.remove();
         busy.add(connection);
         return connection;
     }
@@ -66,30 +74,40 @@ final class ConnectionPool {
     synchronized void closeIdle() {
         idle.forEach(ConnectionPool::discard);
         idle.clear();
-        usesSpares = false;
     }
 
     synchronized void reloadAuthorities() throws IOException {
-        tls = shared.trusting(Files.readString(authorities), authorities);
+        String pem = Files.readString(authorities);
+        if (!pem.equals(trustedPem)) {
+            tls = trusting(pem);
+            trustedPem = pem;
+        }
     }
 
     synchronized void close() {
         closed = true;
-        idle.removeIf(shared::keep);
         closeIdle();
         busy.forEach(ConnectionPool::discard);
         busy.clear();
     }
 
-    private HttpConnection spareOrNew() {
-        HttpConnection spare = usesSpares ? shared.takeSpare() : null;
-        if (spare != null) {
-            if (spare.leadsTo(tls, host, port)) {
-                return spare;
+    private SSLSocketFactory trusting(String pem) throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            for (Certificate authority : CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)))) {
+                store.setCertificateEntry("ca-" + store.size(), authority);
             }
-            discard(spare);
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            context.getClientSessionContext().setSessionCacheSize(MOST_SESSIONS);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(authorities + " holds no certificates: " + e.getMessage(), e);
         }
-        return new HttpConnection(tls, host, port);
     }
 
     private static void discard(HttpConnection connection) {

@@ -20,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -78,17 +77,10 @@ public final class InClusterApi implements KubernetesApi {
      */
     public InClusterApi(String host, String port, Path authorities, AgentTokens tokens, Duration lease,
             TimeSource time) throws IOException {
-        this(host, port, authorities, tokens, lease, time, new SharedConnections(0),
-                Thread.ofPlatform().daemon().name("request").factory());
-    }
-
-    /** The same, with the connections of its process and the threads of its agent. */
-    public InClusterApi(String host, String port, Path authorities, AgentTokens tokens, Duration lease, TimeSource time,
-            SharedConnections connections, ThreadFactory threads) throws IOException {
         this.senders = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD.toSeconds(), TimeUnit.SECONDS,
-                new SynchronousQueue<>(), threads);
+                new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("request").factory());
         this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities, connections);
+        this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities);
         this.tokens = tokens;
         this.timeout = lease.multipliedBy(2).dividedBy(3);
         this.slice = lease.dividedBy(30);

@@ -33,18 +33,17 @@ public record ClientApi(KubernetesClient client, Duration timeout) implements Ku
         return new KubernetesClientException(message, failure, rejected.status(), status, (HttpRequest) null);
     }
 
+    /** Sends a request without waiting for it. */
+    public static CompletableFuture<Response> sendAsync(KubernetesClient client, String method, String path,
+            String body) {
+        return exchange(client, method, path, body).thenApply(ClientApi::convert);
+    }
+
     @Override
     public Response send(String method, String path, String body) throws IOException {
-        HttpClient http = client.getHttpClient();
-        HttpRequest.Builder request = http.newHttpRequestBuilder()
-                .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + path);
-        if (!body.isEmpty()) {
-            request.method(method, KubernetesApi.contentType(method), body);
-        }
-        CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request.build(), String.class);
+        CompletableFuture<HttpResponse<String>> sent = exchange(client, method, path, body);
         try {
-            HttpResponse<String> response = sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return new Response(response.code(), Objects.requireNonNullElse(response.body(), ""));
+            return convert(sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             sent.cancel(true);
             throw new IOException(
@@ -54,5 +53,20 @@ public record ClientApi(KubernetesClient client, Duration timeout) implements Ku
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }
+    }
+
+    private static CompletableFuture<HttpResponse<String>> exchange(KubernetesClient client, String method, String path,
+            String body) {
+        HttpClient http = client.getHttpClient();
+        HttpRequest.Builder request = http.newHttpRequestBuilder()
+                .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + path);
+        if (!body.isEmpty()) {
+            request.method(method, KubernetesApi.contentType(method), body);
+        }
+        return http.sendAsync(request.build(), String.class);
+    }
+
+    private static Response convert(HttpResponse<String> response) {
+        return new Response(response.code(), Objects.requireNonNullElse(response.body(), ""));
     }
 }

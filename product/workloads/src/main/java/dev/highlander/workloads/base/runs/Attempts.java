@@ -6,7 +6,7 @@ import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
-import dev.highlander.host.SharedAgent;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.host.StartClaim;
 import dev.highlander.host.StartFailure;
 import dev.highlander.resources.custom.Attempt;
@@ -50,8 +50,8 @@ public final class Attempts {
     private static final int NO_EXIT_CODE = -1;
     /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
     private static final String HAND_OVER = "the program hands over to another pod";
-    /** The reasons of a pod that its node has failed at a start. */
-    private static final Set<String> FAILED_STARTS = Set.of(SharedAgent.FAILED, StartFailure.UNEXPECTED);
+    /** The reasons of a pod that its node has failed at a start. Only a node of 0.10.0 gives the first. */
+    private static final Set<String> FAILED_STARTS = Set.of("GuardFailed", StartFailure.UNEXPECTED);
     private static final int SIGNAL_BASE = 128;
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
@@ -413,6 +413,9 @@ public final class Attempts {
         boolean hasGateCode = code(end) == Gate.LEASE_LOST || code(end) == GuardedContainer.POD_OUTDATED;
         if (!hasGateCode || pod.getSpec() == null) {
             return false;
+        }
+        if (ProgramLock.isNeededBy(pod.getSpec())) {
+            return code(end) == Gate.LEASE_LOST;
         }
         return PodContainers.all(pod.getSpec())
                 .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.cron.rules;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
 import dev.highlander.host.StartClaim;
 import dev.highlander.resources.custom.Attempt;
@@ -216,11 +217,14 @@ final class OutdatedJobs {
 
     /**
      * Whether the guard has chosen other images since a Job was created: a tag has another digest, or a pod cannot pull
-     * an agent that the template no longer has.
+     * an agent that the template no longer has. The same holds for a Job with {@code failover} from a leader of 0.10.0.
      */
     private static boolean hasOldImages(CronState state, Run run) {
         PodSpec present = run.job().getSpec().getTemplate().getSpec();
-        if (present == null || !GuardedPod.isGuarded(present)) {
+        if (HostProgram.needsOldServer(present)) {
+            return !HostProgram.needsOldServer(state.podTemplate());
+        }
+        if (present == null || !GuardedPod.hasAgent(present)) {
             return false;
         }
         List<Pod> pods = state.podsOf(run).stream().map(PodFacts::pod).toList();

@@ -1,11 +1,13 @@
 package dev.highlander.workloads.guard.failover;
 
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.Authority;
 import dev.highlander.workloads.base.objects.EventSubject;
 import dev.highlander.workloads.base.objects.ObjectName;
@@ -18,6 +20,7 @@ import dev.highlander.workloads.guard.lease.GuardReports;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.GuardTarget;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +69,8 @@ public final class FailoverController implements AutoCloseable {
         record Workload(WorkloadKey key) implements Item {}
 
         record Marker(ObjectName marker) implements Item {}
+
+        record Server(String lease) implements Item {}
     }
 
     /** The state of one workload. Its monitor guards its fields, and all that the observer remembers of that workload. */
@@ -93,6 +98,9 @@ public final class FailoverController implements AutoCloseable {
             case Item.Marker(ObjectName marker) -> authority.turn(
                     new WorkloadKey(WorkloadKind.PROCESS, marker.namespace(), marker.name()),
                     () -> cleaner.reconcile(marker));
+            case Item.Server(String lease) ->
+                authority.turn(new WorkloadKey(WorkloadKind.PROCESS, ServerEpoch.NAMESPACE, lease),
+                        () -> followServer(lease));
         }).workers(workers).time(time).build();
     }
 
@@ -105,6 +113,11 @@ public final class FailoverController implements AutoCloseable {
         if (followed.getOrDefault(key, new Followed()).handoff.isPresent()) {
             queue.enqueueAfter(new Item.Workload(key), delay);
         }
+    }
+
+    /** Has the Lease of a server looked at. */
+    public void enqueueServer(String lease) {
+        queue.enqueue(new Item.Server(lease));
     }
 
     public void enqueueMarker(ObjectName marker) {
@@ -161,6 +174,18 @@ public final class FailoverController implements AutoCloseable {
 
     private Followed stateOf(WorkloadKey key) {
         return followed.computeIfAbsent(key, _ -> new Followed());
+    }
+
+    private Outcome followServer(String lease) {
+        try {
+            return executor.servers().reconcile(lease)
+                    .map(delay -> Outcome.again(Collections.max(List.of(delay, SHORTEST_DELAY))))
+                    .orElse(Outcome.done());
+        } catch (KubernetesClientException e) {
+            // The database's outage is reported by the server itself.
+            log.debug("cannot follow a server's lease lease={} error=\"{}\"", lease, ApiErrors.message(e));
+            return Outcome.again(RETRY);
+        }
     }
 
     private Outcome reconcile(WorkloadKey key) {

@@ -12,6 +12,9 @@ public sealed interface GuardAction {
     record WriteLease(String name, LeaseRecord record, Purpose purpose,
             Optional<String> evidence) implements GuardAction {}
 
+    /** Asks the server that holds a lock to stop its programs. */
+    record HandOverServer(LeaseRecord lock) implements GuardAction {}
+
     /** Lets a pod be scheduled. It waits for its lease by itself. */
     record OpenGate(Pod pod) implements GuardAction {}
 

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.host.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.api.ApiErrors;
@@ -10,6 +11,7 @@ import dev.highlander.workloads.base.objects.ObjectName;
 import dev.highlander.workloads.base.reasons.Fault;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.runs.DisplayNames;
+import dev.highlander.workloads.guard.lease.ServerLeaseFollowers;
 import dev.highlander.workloads.guard.lease.Volumes;
 import dev.highlander.workloads.guard.placement.NodeFit;
 import dev.highlander.workloads.guard.pod.GuardedPod;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the actions of a {@link GuardPlan}, each through the {@link ApiWriter}. */
 public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement placement, OutageRecorder outages,
-        RemovalTrial trial, ClusterCache cache, Holds holds) {
+        RemovalTrial trial, ClusterCache cache, Holds holds, ServerLeaseFollowers servers) {
     private static final Logger log = LoggerFactory.getLogger(GuardExecutor.class);
 
     /** Applies the actions in order. One that is rejected for good does not hold up the others; the first such rejection is returned. */
@@ -67,6 +69,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                     log.info("asked the holder on a silent node to hand over workload=\"{}\"", key);
                 }
             }
+            case GuardAction.HandOverServer(LeaseRecord lock) -> servers.askToHandOver(lock);
             case GuardAction.OpenGate(Pod pod) when GuardedPod.labelsHolder(pod.getSpec()) && !prepared.test(pod) ->
                 log.debug("a gate stays closed until the agent may label its pod workload=\"{}\"", key);
             case GuardAction.ReplacePod(Pod pod) when !prepared.test(pod) ->

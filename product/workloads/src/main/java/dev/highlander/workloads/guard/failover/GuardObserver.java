@@ -3,6 +3,7 @@ package dev.highlander.workloads.guard.failover;
 import dev.highlander.guard.internal.witness.Network;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.UnchangedTimer;
 import dev.highlander.workloads.base.api.WorkloadMemory;
@@ -11,7 +12,9 @@ import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.GuardTarget;
 import dev.highlander.workloads.guard.lease.LeaseFollower;
+import dev.highlander.workloads.guard.lease.LockFollower;
 import dev.highlander.workloads.guard.lease.ObservedLease;
+import dev.highlander.workloads.guard.lease.ServerLeaseFollowers;
 import dev.highlander.workloads.guard.lease.Volumes;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
 import dev.highlander.workloads.guard.placement.NodeFit;
@@ -32,6 +35,7 @@ public final class GuardObserver {
     private final ClusterCache cache;
     private final WatchedLeases watch;
     private final Supplier<Network> witnesses;
+    private final ServerLeaseFollowers servers;
     private final NodeReader nodes;
     private final VolumeReader volumes;
     private final Map<WorkloadKey, UnchangedTimer> vacancies;
@@ -39,12 +43,15 @@ public final class GuardObserver {
     private final TimeSource time;
     private final long termStart;
     private final Map<WorkloadKey, Map<String, LeaseFollower>> followers;
+    private final Map<WorkloadKey, LockFollower> locks;
 
     public GuardObserver(ClusterCache cache, WatchedLeases watch, Supplier<Network> witnesses,
+            ServerLeaseFollowers servers,
             NodeHeartbeats heartbeats, WorkloadMemory memory, InstantSource clock, TimeSource time) {
         this.cache = cache;
         this.watch = watch;
         this.witnesses = witnesses;
+        this.servers = servers;
         this.nodes = new NodeReader(cache, time);
         this.volumes = new VolumeReader(cache, heartbeats, memory);
         this.vacancies = memory.newMap();
@@ -52,19 +59,15 @@ public final class GuardObserver {
         this.time = time;
         this.termStart = time.nanos();
         this.followers = memory.newMap();
+        this.locks = memory.newMap();
     }
 
     /** Makes no request for a workload without guarded pods. If the pods are ready and the holder renews, it only reads their claims once a minute. */
     public GuardSnapshot read(GuardTarget target) {
         WorkloadKey key = target.key();
         Instant now = clock.instant();
-        List<ObservedLease> read = target.podsByLease().entrySet().stream().map(entry -> {
-            LeaseFollower follower = follower(key, entry.getKey());
-            LeaseFollower.Reading reading = follower.read(ObservedLease.durationOf(entry.getValue()), now);
-            return new ObservedLease(entry.getKey(), entry.getValue(), reading.view(), follower.isRecovering(),
-                    Duration.ZERO, Optional.empty(),
-                    reading.pollAfter());
-        }).toList();
+        List<ObservedLease> read = target.podsByLease().entrySet().stream()
+                .map(entry -> read(key, entry.getKey(), entry.getValue(), now)).toList();
         Volumes storage = volumes.classify(read);
         Nodes around = nodes.read(read);
         List<ObservedLease> leases = read.stream()
@@ -82,6 +85,22 @@ public final class GuardObserver {
                         + " read the old node, or the claims and PersistentVolumes of its pods"));
         return new GuardSnapshot(target, leases, around, attached.orElse(storage), egressPolicies(key, leases), fault,
                 now);
+    }
+
+    private ObservedLease read(WorkloadKey key, String name, List<Pod> pods, Instant now) {
+        // Only processes and cron jobs can be host programs, and each has one Lease.
+        if (key.kind() == WorkloadKind.PROCESS || key.kind() == WorkloadKind.CRON_JOB) {
+            LockFollower.Reading lock = locks.computeIfAbsent(key, _ -> new LockFollower(key.namespace(), name,
+                    cache.direct().lease(key.namespace(), name), watch, servers, time)).read(pods, now).orElse(null);
+            if (lock != null) {
+                return new ObservedLease(name, pods, lock.view(), lock.recovering(), Duration.ZERO, Optional.empty(),
+                        lock.pollAfter());
+            }
+        }
+        LeaseFollower follower = follower(key, name);
+        LeaseFollower.Reading reading = follower.read(ObservedLease.durationOf(pods), now);
+        return new ObservedLease(name, pods, reading.view(), follower.isRecovering(), Duration.ZERO, Optional.empty(),
+                reading.pollAfter());
     }
 
     /** A dry run can take a webhook's whole timeout, so this is left out where a standby takes over or nothing is moved. */

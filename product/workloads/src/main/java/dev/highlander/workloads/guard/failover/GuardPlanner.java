@@ -9,6 +9,7 @@ import dev.highlander.workloads.guard.lease.FailoverPhase;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.LeaseView;
 import dev.highlander.workloads.guard.lease.ObservedLease;
+import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.guard.pod.UnguardedWriters;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -92,7 +93,8 @@ public final class GuardPlanner {
     private static GuardPlan gates(GuardSnapshot snapshot) {
         List<Pod> pods = snapshot.target().pods();
         return GuardPlan.of(pods.stream()
-                .filter(pod -> SchedulingGate.isWaiting(pod) && !snapshot.volumes().holdBack(pod)
+                .filter(pod -> SchedulingGate.isWaiting(pod) && GuardedPod.hasAgent(pod.getSpec())
+                        && !snapshot.volumes().holdBack(pod)
                         && !UnguardedWriters.delay(pod, pods, UnguardedWriters.SLOW_NODE, snapshot.now()))
                 .map(GuardAction.OpenGate::new).toList());
     }

@@ -30,7 +30,8 @@ final class HolderEvidence {
         LeaseView view = lease.view();
         // A restored Lease names the holder at the time of its backup.
         LeaseView.Holder holder = view.holder().orElse(null);
-        if (holder == null || view.obstacle() != Takeover.Obstacle.NO_RESPONSE) {
+        // Two machines can share a name, so only the end of its epoch shows that the holder of a lock is gone.
+        if (holder == null || view.server().isPresent() || view.obstacle() != Takeover.Obstacle.NO_RESPONSE) {
             return Optional.empty();
         }
         if (snapshot.target().pods().stream()

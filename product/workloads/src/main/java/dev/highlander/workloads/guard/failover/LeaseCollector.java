@@ -3,6 +3,7 @@ package dev.highlander.workloads.guard.failover;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
@@ -33,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Once an hour, deletes the Leases of removed workloads together with their markers. A deletion loses nothing that a later holder needs:
+ * Once an hour, deletes the Leases of removed workloads and of servers' earlier boots, together with their markers. A deletion loses nothing that a later holder needs:
  *
  * <ol>
  * <li>No wait: the Lease is free, and is not reserved, paused or restored from a backup. A marker whose Lease is missing stands for a wait, and stays.
@@ -130,7 +131,9 @@ public final class LeaseCollector implements AutoCloseable {
     private void collectIn(String namespace) {
         List<Lease> candidates = PagedList.filter(
                 client.resources(Lease.class).inNamespace(namespace).withLabel(LeaseRecord.LABEL, "true"),
-                lease -> WORKLOAD_LEASE.matcher(lease.getMetadata().getName()).matches() && isIdle(parse(lease)));
+                lease -> (WORKLOAD_LEASE.matcher(lease.getMetadata().getName()).matches()
+                        || ServerEpoch.nameIn(namespace + "/" + lease.getMetadata().getName()).isPresent())
+                        && isIdle(parse(lease)));
         if (candidates.isEmpty()) {
             return;
         }
@@ -171,7 +174,7 @@ public final class LeaseCollector implements AutoCloseable {
             }
             throw e;
         }
-        log.info("deleted the Lease of a removed workload lease={}/{} epoch={}", namespace, name,
+        log.info("deleted the Lease of a removed workload or an earlier boot lease={}/{} epoch={}", namespace, name,
                 current.get().epoch());
     }
 

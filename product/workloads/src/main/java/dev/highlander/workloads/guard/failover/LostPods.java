@@ -103,13 +103,16 @@ final class LostPods {
                 .map(removal::under).orElse(removal);
     }
 
-    /** A kubelet fails its pods when it shuts down. An embedded node keeps them for its next start, and stops the agent last. */
+    /** A kubelet fails its pods when it shuts down. An embedded node keeps them for its next start, and stops an agent last. */
     static boolean isStoppedByShutdown(Pod pod) {
         if (pod.getStatus() == null || new PodFacts(pod).ended()) {
             return false;
         }
-        for (ContainerStatus container : pod.getStatus().getInitContainerStatuses()) {
-            if (GuardedPod.AGENT.equals(container.getName()) && container.getState() != null
+        boolean hasAgent = GuardedPod.hasAgent(pod.getSpec());
+        for (ContainerStatus container : hasAgent
+                ? pod.getStatus().getInitContainerStatuses()
+                : pod.getStatus().getContainerStatuses()) {
+            if ((!hasAgent || GuardedPod.AGENT.equals(container.getName())) && container.getState() != null
                     && container.getState().getTerminated() != null) {
                 return "NodeShutdown".equals(container.getState().getTerminated().getReason());
             }
@@ -248,6 +251,9 @@ final class LostPods {
                                 Placeholders.of(snapshot.target(), holder, snapshot.volumes().of(holder)))))
                         : wait;
             }
+        }
+        if (lease.view().server().isPresent()) {
+            return GuardPlan.of(new GuardAction.HandOverServer(lease.view().record()));
         }
         return GuardPlanner.write(lease, lease.view().askedToHandOver(), GuardAction.Purpose.HAND_OVER);
     }

@@ -123,7 +123,7 @@ public final class NodeMarkers {
      * minutes (kubernetes#134393). A Job would count the replacement as a failure.
      */
     public static boolean wasKeptWaiting(Pod pod) {
-        return GuardedPod.isGuarded(pod.getSpec()) && NodeFit.isUnschedulable(pod) && !belongsToJob(pod);
+        return GuardedPod.hasAgent(pod.getSpec()) && NodeFit.isUnschedulable(pod) && !belongsToJob(pod);
     }
 
     static boolean belongsToJob(Pod pod) {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.guard.failover;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.LockRecords;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.ClientApi;
@@ -13,18 +14,20 @@ import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.guard.storage.LateWrites;
 import dev.highlander.workloads.guard.storage.PodStorage;
 import dev.highlander.workloads.guard.storage.VolumeClassifier;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * Asks the holder of a guard's lease to hand over to a standby. It names the successor in the Lease and deletes the holder's pod, so that the
- * kubelet stops the program with its preStop hook, stop signal and grace period. This needs no controller.
+ * kubelet stops the program with its preStop hook, stop signal and grace period. This needs no controller. A host program has no standby, so its pod is replaced on another server.
  */
 public final class Switchover {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -60,6 +63,18 @@ public final class Switchover {
             LeaseRecord record = lease.read().filter(read -> !read.get(Field.HOLDER).isEmpty())
                     .orElseThrow(() -> new ImpossibleException("no pod holds its lease at the moment"));
             String holder = record.get(Field.HOLDER);
+            if (LockRecords.serverOf(record).isPresent()) {
+                if (successor.isPresent()) {
+                    throw new ImpossibleException("a program with `failover` has no standbys; leave out the successor");
+                }
+                // Its next copy avoids a server on which a lease was lost.
+                LeaseRecord leaving = record.with(Field.SWITCHOVER, LeaseRecord.ANYBODY).with(Field.LOST_POD_UID, "")
+                        .with(Field.LOST_NODE, record.get(Field.NODE)).with(Field.LOST_AT, Instant.now().toString());
+                if (lease.write(leaving).isPresent()) {
+                    return restartElsewhere(client, pods, record);
+                }
+                continue;
+            }
             List<String> standbys = pods.stream().filter(GuardedPod::isAtGate).map(pod -> pod.getMetadata().getName())
                     .filter(name -> !name.equals(holder)).sorted().toList();
             if (successor.equals(Optional.of(holder))) {
@@ -108,6 +123,21 @@ public final class Switchover {
         }
     }
 
+    private static String restartElsewhere(KubernetesClient client, List<Pod> pods, LeaseRecord lock) {
+        for (Pod pod : pods) {
+            if (lock.get(Field.POD_UID).equals(pod.getMetadata().getUid())) {
+                delete(client, pod);
+            }
+        }
+        return "the program stops on server " + lock.get(Field.NODE) + ", and starts on another if one can take it";
+    }
+
+    private static void delete(KubernetesClient client, Pod pod) {
+        ObjectMeta metadata = pod.getMetadata();
+        client.raw("/api/v1/namespaces/" + metadata.getNamespace() + "/pods/" + metadata.getName(), "DELETE",
+                Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", metadata.getUid())));
+    }
+
     /** Without the deletion the gate stops the program by itself. Returns what the user should know, as the end of a sentence. */
     private static String deleteHolder(KubernetesClient client, List<Pod> pods, LeaseRecord record) {
         String uid = record.get(Field.POD_UID);
@@ -116,10 +146,7 @@ public final class Switchover {
                 .filter(pod -> uid.equals(pod.getMetadata().getUid()) && !GateVersion.guardsOnlyMain(pod.getSpec()))
                 .findFirst();
         try {
-            holder.ifPresent(pod -> client.raw(
-                    "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName(),
-                    "DELETE",
-                    Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
+            holder.ifPresent(pod -> delete(client, pod));
             return "";
         } catch (KubernetesClientException e) {
             return "; its pod could not be deleted (" + e.getMessage()

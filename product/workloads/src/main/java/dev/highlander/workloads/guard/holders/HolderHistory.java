@@ -1,6 +1,8 @@
 package dev.highlander.workloads.guard.holders;
 
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.ServerEpoch;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RunHistory;
@@ -44,6 +46,8 @@ public final class HolderHistory implements ResourceEventHandler<Pod> {
     private final Map<WorkloadKey, Map<String, Pod>> firstPods = new HashMap<>();
     private Optional<Instant> since = Optional.empty();
     private Predicate<WorkloadKey> wanted = _ -> true;
+    /** Whether a pod has had a lock, whose state is that of its server's Lease. */
+    private boolean followsServers;
     private int sweepAt = FIRST_SWEEP;
 
     private record Slot(WorkloadKey workload, String name) {}
@@ -114,9 +118,9 @@ public final class HolderHistory implements ResourceEventHandler<Pod> {
                 tenures.unobserved());
     }
 
-    /** Whether a pod of this tenant has used the Lease with that namespace and name. */
+    /** Whether a pod of this tenant has used the Lease with that namespace and name, or may depend on it as a server's. */
     public synchronized boolean follows(String lease) {
-        return slots.containsKey(lease);
+        return slots.containsKey(lease) || (followsServers && ServerEpoch.nameIn(lease).isPresent());
     }
 
     /** What one read of a Lease shows: its holder, and the end of the one before. */
@@ -146,6 +150,10 @@ public final class HolderHistory implements ResourceEventHandler<Pod> {
             String name = pod.getMetadata().getName();
             String slot = key.kind() == WorkloadKind.PERSISTENT ? name.substring(name.lastIndexOf('-') + 1) : "";
             Tenures tenures = tenures(key);
+            if (!followsServers && ProgramLock.isNeededBy(pod.getSpec())) {
+                followsServers = true;
+                leases.start(ServerEpoch.NAMESPACE);
+            }
             // A guarded container that waits at its gate looks like one that runs.
             GuardedPod.lease(pod).ifPresentOrElse(lease -> follow(key.namespace() + "/" + lease, new Slot(key, slot)),
                     () -> tenures.pod(pod, slot));

@@ -43,7 +43,7 @@ public final class LeaseFollower {
     private final TimeSource time;
     private final LeaseObserver observer;
     private final Takeover takeover;
-    private long recoveredAt;
+    private volatile long recoveredAt;
     private OptionalLong failingSince = OptionalLong.empty();
     private @Nullable OutOfService outOfService;
 
@@ -77,6 +77,7 @@ public final class LeaseFollower {
         }
     }
 
+    /** Thread-safe. */
     public boolean isRecovering() {
         return time.since(recoveredAt).compareTo(Timings.RECOVERY) < 0;
     }

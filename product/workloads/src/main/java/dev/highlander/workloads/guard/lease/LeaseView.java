@@ -4,6 +4,8 @@ import dev.highlander.guard.internal.witness.Takeover.Obstacle;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.LockRecords;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.base.objects.Pause;
@@ -17,8 +19,14 @@ import java.util.Optional;
  *
  * @param record if the Lease is {@link State#MISSING}, the placeholder to create
  * @param obstacle why it is {@link State#AWAITING_WITNESSES}
+ * @param server for a host program's lock, the record of the server's Lease that it names
  */
-public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
+public record LeaseView(State state, LeaseRecord record, Obstacle obstacle, Optional<LeaseRecord> server) {
+    /** Of a Lease that its holder renews. */
+    public LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
+        this(state, record, obstacle, Optional.empty());
+    }
+
     /** In the order in which a lost holder's Lease passes through them. */
     public enum State {
         MISSING,
@@ -85,9 +93,29 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                 record.time(Field.RENEWED).plus(record.writeInterval()).plus(durationOf(record))), false);
     }
 
+    /**
+     * The view of a held lock. It is in the state of the server's Lease that it names, and expires with its epoch.
+     *
+     * @param server empty if that Lease is not known
+     */
+    public static LeaseView ofLock(LeaseRecord lock, Optional<LeaseView> server) {
+        if (server.isEmpty()) {
+            return new LeaseView(State.SILENT, lock, Obstacle.NONE);
+        }
+        LeaseView lease = server.get();
+        State state = switch (lease.state) {
+            case HELD, VOUCHED, SILENT, AWAITING_WITNESSES -> lease.state;
+            case MISSING, EXPIRED, RELEASED -> State.SILENT;
+            case FREE -> State.HELD; // unless the epoch is over, this record is older than the lock
+        };
+        boolean isOver = LockRecords.serverOf(lock).orElseThrow().isOver(lease.record);
+        return new LeaseView(isOver ? State.EXPIRED : state, lock, lease.obstacle, Optional.of(lease.record));
+    }
+
     /** A Lease's duration without the tolerance that its witnesses add. */
     public static Duration durationOf(LeaseRecord record) {
-        return new WitnessedLease(record).shortened().duration();
+        return LockRecords.serverOf(record).map(server -> ServerEpoch.durationOf(server.lease()))
+                .orElseGet(() -> new WitnessedLease(record).shortened().duration());
     }
 
     /** The holder that the Lease names, whether it still runs or not. */
@@ -148,7 +176,7 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
     }
 
     public boolean isAskedToHandOver() {
-        return !record.get(Field.SWITCHOVER).isEmpty();
+        return !server.orElse(record).get(Field.SWITCHOVER).isEmpty();
     }
 
     /** Whether an operator has declared the last holder gone. */
@@ -161,8 +189,9 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
         return LeasePauses.isDirect(record.get(Field.PAUSED));
     }
 
+    /** The witnesses of a lock are those of its server. */
     public WitnessedLease witnessed() {
-        return new WitnessedLease(record);
+        return new WitnessedLease(server.orElse(record));
     }
 
     /** The record that tells the agents of a stored pause, or of its end; empty if this one does. */
@@ -180,7 +209,9 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
 
     /** The record that frees the lease of a holder that has stopped. */
     public LeaseRecord expired(Instant now) {
-        return witnessed().shortened().expired(now);
+        return server.isPresent()
+                ? LockRecords.expired(record, server.get(), now)
+                : witnessed().shortened().expired(now);
     }
 
     /** Empty unless it is a valid name. It goes into request paths and the affinity of other workloads' pods. */

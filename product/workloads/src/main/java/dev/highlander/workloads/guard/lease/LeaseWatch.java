@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,6 +155,11 @@ public final class LeaseWatch implements AutoCloseable {
     /** The newest version that has arrived. */
     public Optional<Seen> latest(String lease) {
         return Optional.ofNullable(leases.get(lease));
+    }
+
+    /** The newest version of each Lease, by {@code namespace/name}. The map follows the watch. */
+    public Map<String, Seen> all() {
+        return Collections.unmodifiableMap(leases);
     }
 
     /** Adds a listener. */

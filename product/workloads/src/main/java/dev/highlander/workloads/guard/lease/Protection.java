@@ -4,7 +4,10 @@ import dev.highlander.guard.internal.witness.Takeover;
 import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LockRecords;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -51,10 +54,14 @@ public record Protection(State state, String message, List<String> witnesses) {
         LeaseView view = observed.view();
         Pod pod = observed.pods().getFirst();
         String server = view.record().get(LeaseRecord.Field.NODE);
+        ServerEpoch epoch = view.server().flatMap(_ -> LockRecords.serverOf(view.record())).orElse(null);
         if (HostProgram.isIn(pod.getSpec()) && view.obstacle() == Takeover.Obstacle.NO_RESPONSE && !server.isEmpty()
                 && !view.record().isRestored()) {
             return view.obstacle().explain(view.witnessed(), "If server " + server
                     + " is certainly off: highlander servers remove " + server + " --confirm-off --force-failover");
+        }
+        if (epoch != null) {
+            return view.obstacle().explain(view.witnessed(), ServerEpoch.NAMESPACE, epoch.lease());
         }
         return view.obstacle().explain(view.witnessed(), pod.getMetadata().getNamespace(), observed.name());
     }
@@ -79,10 +86,12 @@ public record Protection(State state, String message, List<String> witnesses) {
                             + "; if this lasts, check that NetworkPolicies and the nodes' firewalls or security groups"
                             + " allow TCP or UDP port " + ports);
         }
-        return GuardedPod.outageTolerance(holder).isZero()
-                ? new Protection(State.Off, "", List.of())
-                : unprotected(
-                        "the holder's agent is too old to use witnesses; it takes a new pod with a current guard image");
+        if (GuardedPod.outageTolerance(holder).isZero()) {
+            return new Protection(State.Off, "", List.of());
+        }
+        return unprotected(ProgramLock.isNeededBy(holder.getSpec())
+                ? "the lease of its server is not known"
+                : "the holder's agent is too old to use witnesses; it takes a new pod with a current guard image");
     }
 
     private static Protection unprotected(String message) {

@@ -2,6 +2,8 @@ package dev.highlander.workloads.guard.lease;
 
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LockRecords;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,8 +75,18 @@ public final class WatchedLeases {
                 || sinceWrite.compareTo(record.writeInterval().plus(Timings.trust(LeaseView.durationOf(record)))) >= 0;
     }
 
+    /** A server's Lease as the watch has it. */
+    Optional<LeaseView> view(ServerEpoch server) {
+        return latest(server.qualifiedName()).filter(seen -> LockRecords.serverOf(seen.record()).isEmpty())
+                .map(seen -> view(server.qualifiedName(), seen));
+    }
+
     private LeaseView view(String lease, LeaseWatch.Seen seen) {
         LeaseRecord record = seen.record();
+        ServerEpoch server = LockRecords.serverOf(record).orElse(null);
+        if (server != null) {
+            return LeaseView.ofLock(record, view(server));
+        }
         Duration sinceWrite = time.since(seen.at());
         Duration silent = silence(lease, record, sinceWrite).orElse(sinceWrite.minus(record.writeInterval()));
         return LeaseView.of(record, LeaseView.durationOf(record).minus(silent),

@@ -2,6 +2,8 @@ package dev.highlander.workloads.guard.outage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LockRecords;
+import dev.highlander.guard.lease.ServerEpoch;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.ApiReader;
@@ -105,11 +107,20 @@ public final class OutageReader {
             List<Pod> placed = pods.stream().filter(pod -> pod.getSpec().getNodeName() != null).toList();
             if (!placed.isEmpty() && target.key().kind() != WorkloadKind.CRON_JOB) {
                 Optional<LeaseRecord> record = leases.apply(target.key().namespace(), name);
-                Optional<LeaseView> lease = record.map(found -> LeaseView.at(found, now));
+                Optional<LeaseView> lease = record.map(this::view);
                 placements.add(new Placement(findHolderOrFirst(placed, lease), placed, lease));
             }
         });
         return placements;
+    }
+
+    private LeaseView view(LeaseRecord record) {
+        ServerEpoch server = LockRecords.serverOf(record).orElse(null);
+        if (server == null) {
+            return LeaseView.at(record, now);
+        }
+        return LeaseView.ofLock(record,
+                leases.apply(ServerEpoch.NAMESPACE, server.lease()).map(found -> LeaseView.at(found, now)));
     }
 
     private static Pod findHolderOrFirst(List<Pod> pods, Optional<LeaseView> lease) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.host.PodSlots;
 import dev.highlander.host.ProgramCount;
-import dev.highlander.host.SharedAgent;
 import dev.highlander.reconcile.select.LabelQuery;
 import dev.highlander.workloads.base.objects.PodContainers;
 import dev.highlander.workloads.base.runs.PodFacts;
@@ -135,7 +134,7 @@ public final class NodeFit {
     }
 
     private static BigDecimal reserved(Pod pod, String resource) {
-        return PodUsage.of(pod, SharedAgent.reservingInitContainers(pod.getSpec()), resource);
+        return PodUsage.of(pod, resource);
     }
 
     /** Whether each required affinity term of a pod selects the pod itself or one of a node's pods. */

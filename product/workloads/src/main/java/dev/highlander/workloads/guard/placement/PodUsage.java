@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.math.BigDecimal;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What a pod takes of a resource, named as in a ResourceQuota. */
@@ -14,17 +13,12 @@ public final class PodUsage {
 
     /** As Kubernetes counts it: containers and sidecars together, or an init container with the sidecars before it, if that is more. */
     public static BigDecimal of(Pod pod, String resource) {
-        return of(pod, pod.getSpec().getInitContainers(), resource);
-    }
-
-    /** The same, counting only these init containers. */
-    static BigDecimal of(Pod pod, List<Container> initContainers, String resource) {
         if (resource.equals("pods") || resource.equals("count/pods")) {
             return BigDecimal.ONE;
         }
         BigDecimal sum = BigDecimal.ZERO;
         BigDecimal peak = amount(pod.getSpec().getResources(), resource);
-        for (Container init : initContainers) {
+        for (Container init : pod.getSpec().getInitContainers()) {
             BigDecimal together = sum.add(amount(init.getResources(), resource));
             peak = peak.max(together);
             sum = "Always".equals(init.getRestartPolicy()) ? together : sum;

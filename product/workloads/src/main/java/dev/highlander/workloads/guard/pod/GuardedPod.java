@@ -2,6 +2,7 @@ package dev.highlander.workloads.guard.pod;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.agent.PodLayout.Variable;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.workloads.base.objects.PodContainers;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -78,7 +79,7 @@ public final class GuardedPod {
 
     /** Keeps a guarded pod that is not scheduled yet on nodes of the CPU architectures that the guard's image has, unless it selects one itself. */
     public static void requireArchitecture(PodSpec pod, List<String> architectures) {
-        if (architectures.isEmpty() || !isGuarded(pod)
+        if (architectures.isEmpty() || !hasAgent(pod)
                 || (pod.getNodeSelector() != null && pod.getNodeSelector().containsKey(ARCHITECTURE))) {
             return;
         }
@@ -115,8 +116,12 @@ public final class GuardedPod {
         }
     }
 
-    /** Whether a pod has an agent. */
+    /** Whether a pod runs its program only with a Lease: through an agent, or as a host program with a lock. */
     public static boolean isGuarded(PodSpec pod) {
+        return hasAgent(pod) || ProgramLock.isNeededBy(pod);
+    }
+
+    public static boolean hasAgent(PodSpec pod) {
         return findAgent(pod).isPresent();
     }
 
@@ -132,10 +137,11 @@ public final class GuardedPod {
         }
     }
 
-    /** The name of the Lease for which a pod's agent asks. */
+    /** The name of the Lease for which a pod's agent asks, or of its lock. */
     public static Optional<String> lease(Pod pod) {
         Optional<String> lease = findVariable(pod.getSpec(), Variable.GUARD_LEASE);
-        return lease.map(name -> PodLayout.leaseName(name, pod.getMetadata().getName()));
+        return lease.map(name -> PodLayout.leaseName(name, pod.getMetadata().getName()))
+                .or(() -> ProgramLock.of(pod.getSpec()).map(ProgramLock::name));
     }
 
     /** Whether a pod's agent refuses to start, because its StatefulSet was injected for another ordinal alone. */
@@ -146,12 +152,14 @@ public final class GuardedPod {
 
     /** The duration of that lease. */
     public static Optional<Duration> leaseDuration(Pod pod) {
-        return findDuration(pod.getSpec(), Variable.GUARD_LEASE_MILLIS);
+        return findDuration(pod.getSpec(), Variable.GUARD_LEASE_MILLIS)
+                .or(() -> ProgramLock.of(pod.getSpec()).map(ProgramLock::leaseDuration));
     }
 
     /** For how long witnesses may keep the pod's program running; zero if its agent uses none. */
     public static Duration outageTolerance(Pod pod) {
-        return findDuration(pod.getSpec(), Variable.GUARD_OUTAGE_MILLIS).orElse(Duration.ZERO);
+        return findDuration(pod.getSpec(), Variable.GUARD_OUTAGE_MILLIS)
+                .or(() -> ProgramLock.of(pod.getSpec()).map(ProgramLock::outageTolerance)).orElse(Duration.ZERO);
     }
 
     /** Makes a pod that is not scheduled yet prefer other nodes than these. A requirement on a field takes one value, so the term has one for each. */
@@ -219,7 +227,7 @@ public final class GuardedPod {
 
     /** Whether a guarded pod's agent runs, and its containers or one of its guarded init containers, so that it holds the lease or could take it. */
     public static boolean isAtGate(Pod pod) {
-        if (!isGuarded(pod.getSpec()) || isExcludedOrdinal(pod) || pod.isMarkedForDeletion()
+        if (!hasAgent(pod.getSpec()) || isExcludedOrdinal(pod) || pod.isMarkedForDeletion()
                 || pod.getStatus() == null) {
             return false;
         }

@@ -3,7 +3,6 @@ package dev.highlander.workloads.pipeline.provision;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
@@ -12,7 +11,6 @@ import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.ApiWriter;
 import dev.highlander.workloads.base.api.LeaderApi;
 import dev.highlander.workloads.base.objects.ObjectName;
-import dev.highlander.workloads.base.objects.Timestamps;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.guard.lease.GuardCache;
@@ -34,7 +32,6 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +150,12 @@ public final class GuardProvisioner {
             return Optional.empty();
         }
         Written last = written.get(key);
+        // A host program has a lock, and no agent that would need rights.
+        boolean hasAgent = !snapshot.rendering().orElseThrow().spec().template().failsOver();
         if (last != null && cachedOwner != null) {
+            if (!hasAgent) {
+                return Optional.empty();
+            }
             tokens.reissueIfStale(snapshot, cachedOwner, last.rights);
             if (isUpToDate(snapshot, settings, cachedOwner, last)) {
                 return Optional.empty();
@@ -167,6 +169,10 @@ public final class GuardProvisioner {
             continueEpochs(snapshot);
         }
         HasMetadata owner = cachedOwner != null ? cachedOwner : readOrCreateOwner(snapshot, settings);
+        if (!hasAgent) {
+            written.put(key, new Written(List.of(), time.nanos()));
+            return Optional.empty();
+        }
         List<HasMetadata> rights = renderRights(snapshot, settings, owner);
         // First, as the Role of an earlier version allowed to label every pod.
         grants.allowLabels(snapshot, ownedBy(snapshot, owner), true);
@@ -191,7 +197,7 @@ public final class GuardProvisioner {
             return false;
         }
         boolean hasHolder = !snapshot.tracked().guard().status().holder().isEmpty();
-        return hasHolder || time.since(last.at).compareTo(REPAIR) < 0 || isHostJobWithoutWaitingRun(snapshot);
+        return hasHolder || time.since(last.at).compareTo(REPAIR) < 0;
     }
 
     private HasMetadata readOrCreateOwner(Snapshot snapshot, GuardSettings settings) {
@@ -299,21 +305,6 @@ public final class GuardProvisioner {
             return Math.max(set.replicas(), highestOrdinal(guardedPods(snapshot)) + 1);
         }
         return 1;
-    }
-
-    /** Such a job rarely has a holder, and a server may have hundreds. Its rights are repaired only when a run gets no lease. */
-    private static boolean isHostJobWithoutWaitingRun(Snapshot snapshot) {
-        if (!(snapshot.rendering().orElseThrow().spec() instanceof CronJobSpec job) || !job.template().failsOver()) {
-            return false;
-        }
-        Instant overdue = snapshot.now().minus(REPAIR);
-        for (Pod pod : guardedPods(snapshot)) {
-            Instant created = Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp());
-            if (created.isBefore(overdue)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static List<Pod> guardedPods(Snapshot snapshot) {

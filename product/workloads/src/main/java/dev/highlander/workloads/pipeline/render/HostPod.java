@@ -35,7 +35,7 @@ final class HostPod {
             pod.getSpec().setAutomountServiceAccountToken(false);
         }
         if (template.failsOver()) {
-            // Only a node with this label can run the program below its gate.
+            // Safeguards replace this label, which fingerprints cover.
             pod.getSpec().getNodeSelector().put(HostProgram.FAILOVER_NODE_LABEL, "true");
         }
         return pod;
@@ -57,15 +57,11 @@ final class HostPod {
         resources.setRequests(requests);
     }
 
-    /** The gate of a program with {@code failover} is root, so the program's user must neither install it nor be its agent. */
-    static void runGuardAsRoot(PodSpec guarded) {
-        if (!HostProgram.failsOver(guarded)) {
-            return;
-        }
-        for (Container installerOrAgent : guarded.getInitContainers()) {
-            installerOrAgent.getSecurityContext().setRunAsUser(0L);
-            installerOrAgent.getSecurityContext().setRunAsGroup(0L);
-            installerOrAgent.getSecurityContext().setRunAsNonRoot(false);
+    /** A pod with {@code failover} goes only to a server that holds its own lease. */
+    static void selectServersWithLease(PodSpec pod) {
+        if (HostProgram.needsOldServer(pod)) {
+            pod.getNodeSelector().remove(HostProgram.FAILOVER_NODE_LABEL);
+            pod.getNodeSelector().put(HostProgram.LEASE_NODE_LABEL, "true");
         }
     }
 

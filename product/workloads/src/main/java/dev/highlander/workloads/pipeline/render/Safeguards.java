@@ -1,5 +1,6 @@
 package dev.highlander.workloads.pipeline.render;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.host.StartClaim;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.ProcessSpec;
@@ -38,6 +39,8 @@ import java.util.stream.Stream;
 public record Safeguards(String program, String template, boolean modernCluster) {
     /** Rises whenever a release adds something to every CronJob. */
     private static final String CRON_VERSION = "2";
+    /** The same with {@code failover}. Each release rewrites the other's, so that its runs go to servers of its own kind. */
+    private static final String FAILOVER_CRON_VERSION = "3";
 
     /** Ends {@link Marks#SAFEGUARDS} if the script has got checks. The fingerprint is the same with {@code strict: false}, which removes them. */
     private static final String CHECKED = "+checks";
@@ -69,7 +72,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
     public boolean areAppliedTo(CronJob cron) {
         MarkedObject marked = new MarkedObject(cron);
         return marked.annotation(Marks.TEMPLATE).equals(template)
-                && marked.annotation(Marks.SAFEGUARDS).startsWith(CRON_VERSION);
+                && marked.annotation(Marks.SAFEGUARDS).startsWith(cronVersion(cron));
     }
 
     /** Changes a freshly rendered main object in place. */
@@ -80,6 +83,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
         spec.template().script().ifPresent(
                 script -> ScriptRunner.applyTo(container, script, HostPod.signalsAllProcesses(spec, container)));
         HostPod.reserveOnlyRequests(pod);
+        HostPod.selectServersWithLease(pod.getSpec());
         // With 0, every deletion is a forced one: the pod is gone before its node has stopped the process.
         pod.getSpec().setTerminationGracePeriodSeconds(Math.max(1, pod.getSpec().getTerminationGracePeriodSeconds()));
         if (modernCluster && !"Always".equals(pod.getSpec().getRestartPolicy())) {
@@ -100,11 +104,17 @@ public record Safeguards(String program, String template, boolean modernCluster)
         }
         if (addsChecks(spec)) {
             PodTemplates.annotate(main.getMetadata(), Marks.SAFEGUARDS,
-                    (main instanceof CronJob ? CRON_VERSION : "") + CHECKED);
+                    (main instanceof CronJob cron ? cronVersion(cron) : "") + CHECKED);
         }
         if (!(main instanceof Pod)) {
             PodTemplates.annotate(main.getMetadata(), Marks.TEMPLATE, template);
         }
+    }
+
+    private static String cronVersion(CronJob cron) {
+        return HostProgram.failsOver(PodTemplates.of(cron).orElseThrow().getSpec())
+                ? FAILOVER_CRON_VERSION
+                : CRON_VERSION;
     }
 
     /** Only a reboot erases the trace of a start, and after that a process with {@code startAtBoot} is due again anyway. */
@@ -147,7 +157,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
     /** Every Job of the template begins suspended, also one from {@code kubectl create job --from}, until the leader admits it. */
     private void takeOverScheduling(CronJob cron) {
         PodTemplates.annotate(cron.getMetadata(), Marks.SUSPENDED, String.valueOf(cron.getSpec().getSuspend()));
-        PodTemplates.annotate(cron.getMetadata(), Marks.SAFEGUARDS, CRON_VERSION);
+        PodTemplates.annotate(cron.getMetadata(), Marks.SAFEGUARDS, cronVersion(cron));
         cron.getSpec().setSuspend(true);
         var job = cron.getSpec().getJobTemplate();
         job.getSpec().setSuspend(true);

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.pipeline.render;
 
 import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.ProcessSpec;
@@ -73,7 +74,7 @@ public final class WorkloadGuard {
                 PASSIVE_FIELD);
     }
 
-    /** Adds agent and gates to a main object that has its {@link Safeguards}. */
+    /** Adds agent and gates to a main object that has its {@link Safeguards}. A program with {@code failover} gets its lock instead. */
     public static void applyTo(HasMetadata main, Workload workload, GuardSettings settings) {
         List<String> _ = applyTo(main, workload, settings, shape(main, workload.spec().orElseThrow()));
     }
@@ -82,6 +83,11 @@ public final class WorkloadGuard {
     public static List<String> applyTo(HasMetadata main, Workload workload, GuardSettings settings, GuardShape shape) {
         WorkloadSpec spec = workload.spec().orElseThrow();
         PodTemplateSpec pod = PodTemplates.of(main).orElseThrow();
+        if (spec.template().failsOver()) {
+            new ProgramLock(settings.name(), settings.leaseDuration(), settings.outageTolerance(), settings.work())
+                    .applyTo(pod.getSpec());
+            return List.of();
+        }
         if (main instanceof Deployment deployment) {
             int minReadySeconds = shape.keepsOldPod() ? GuardedPod.minReadySeconds(PodTemplates.main(pod)) : 0;
             deployment.getSpec().setMinReadySeconds(minReadySeconds > 0 ? minReadySeconds : null);
@@ -91,7 +97,6 @@ public final class WorkloadGuard {
                 shape.standbys() > 0 ? PodOwners.selector(workload.key()) : Map.of(),
                 spec.template().guard().flatMap(Guard::resources));
         AgentResources.addToPodLimit(pod.getSpec(), settings.store().isPresent());
-        HostPod.runGuardAsRoot(pod.getSpec());
         if (main instanceof CronJob) {
             GuardedPod.completeOnce(pod.getSpec());
         }

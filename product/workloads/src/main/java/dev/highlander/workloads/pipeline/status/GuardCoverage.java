@@ -129,7 +129,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
 
     private static List<Pod> activeGuarded(List<Pod> all) {
         List<Pod> pods = new ArrayList<>(all);
-        pods.removeIf(pod -> !GuardedPod.isGuarded(pod.getSpec()) || new PodFacts(pod).ended());
+        pods.removeIf(pod -> !GuardedPod.hasAgent(pod.getSpec()) || new PodFacts(pod).ended());
         pods.sort(Comparator.comparing(pod -> pod.getMetadata().getName()));
         return pods;
     }
@@ -143,7 +143,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         List<PodTemplateSpec> templates = new ArrayList<>();
         for (HasMetadata source : sources) {
             PodTemplateSpec template = PodTemplates.of(source).orElse(null);
-            if (template != null && GuardedPod.isGuarded(template.getSpec())) {
+            if (template != null && GuardedPod.hasAgent(template.getSpec())) {
                 templates.add(template);
             }
         }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.pipeline.status;
 
+import dev.highlander.host.ProgramLock;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.GuardStatus;
@@ -137,12 +138,18 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
         if (cause.isPresent()) {
             return waiting(workload, cause.get(), cause.get().message());
         }
-        return waiting(workload, Reason.WaitingForLease.fault(
-                guard.status().protection().equals(Protection.State.AwaitingWitnesses.name())
-                        ? guard.status().protectionMessage()
-                        : "no pod of this cluster holds the lease, or its holder has stopped renewing it; the log of the container "
-                                + GuardedPod.AGENT + " says why"),
-                workload.lastError());
+        return waiting(workload, Reason.WaitingForLease.fault(explainVacancy()), workload.lastError());
+    }
+
+    private String explainVacancy() {
+        if (guard.status().protection().equals(Protection.State.AwaitingWitnesses.name())) {
+            return guard.status().protectionMessage();
+        }
+        if (pods.stream().anyMatch(pod -> ProgramLock.isNeededBy(pod.getSpec()))) {
+            return "no copy has its lock, or the server of that copy has stopped renewing its lease";
+        }
+        return "no pod of this cluster holds the lease, or its holder has stopped renewing it; the log of the container "
+                + GuardedPod.AGENT + " says why";
     }
 
     /** The lease is kept while a pod initialises or backs off, and a standby's main container looks like one that runs. */

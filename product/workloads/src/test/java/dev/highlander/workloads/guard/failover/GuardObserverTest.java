@@ -16,6 +16,7 @@ import dev.highlander.workloads.base.api.WorkloadMemory;
 import dev.highlander.workloads.controller.GuardedPods;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.GuardTarget;
+import dev.highlander.workloads.guard.lease.NoServers;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
 import dev.highlander.workloads.guard.placement.Nodes;
 import dev.highlander.workloads.guard.storage.VolumeClassifier;
@@ -67,7 +68,7 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
     private final GuardObserver observer = new GuardObserver(
             new ClusterCache(new StorageReader(this, VolumeClassifier.DEFAULT), time),
             new WatchedLeases(_ -> Optional.empty(), time),
-            UdpNetwork::new,
+            UdpNetwork::new, NoServers.followers(),
             new NodeHeartbeats(this, Optional.empty(), new WatchedLeases(_ -> Optional.empty(), time), time),
             new WorkloadMemory(),
             () -> Instant.EPOCH.plus(now), time);

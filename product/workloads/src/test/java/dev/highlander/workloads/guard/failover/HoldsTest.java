@@ -25,6 +25,7 @@ import dev.highlander.workloads.base.objects.EventSubject;
 import dev.highlander.workloads.base.objects.RenderIdentity;
 import dev.highlander.workloads.base.reasons.Fault;
 import dev.highlander.workloads.guard.lease.GuardCache;
+import dev.highlander.workloads.guard.lease.NoServers;
 import dev.highlander.workloads.guard.lease.Volumes;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
 import dev.highlander.workloads.guard.pod.GuardedPod;
@@ -299,7 +300,7 @@ class HoldsTest {
         GuardExecutor executor = new GuardExecutor(api, new EventRecorder(events, new WorkloadListener() {}),
                 new PodPlacement(new GuardCache(time.clock(), time, memory), List.of(), (_, _) -> {}),
                 new OutageRecorder((_, _) -> {}, memory), new RemovalTrial(_ -> {}, (_, _) -> {}, memory, time), cache,
-                holds);
+                holds, NoServers.followers());
         EventSubject subject = new EventSubject(new WorkloadKey(WorkloadKind.SERVICE, "default", "db"),
                 Optional.empty(), Optional.of(lost));
         return executor.apply(GuardPlan.of(new GuardAction.UnderHold(hold,

@@ -18,6 +18,7 @@ import dev.highlander.workloads.base.objects.SchedulingGate;
 import dev.highlander.workloads.base.reasons.Fault;
 import dev.highlander.workloads.controller.GuardedPods;
 import dev.highlander.workloads.guard.lease.GuardTarget;
+import dev.highlander.workloads.guard.lease.NoServers;
 import dev.highlander.workloads.guard.lease.Volumes;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
 import dev.highlander.workloads.guard.storage.CsiVolume;
@@ -426,7 +427,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         GuardObserver observer = new GuardObserver(
                 new ClusterCache(new StorageReader(this, new VolumeClassifier(true, List.of(DISK.driver()))), time),
                 new WatchedLeases(_ -> Optional.empty(), time),
-                UdpNetwork::new,
+                UdpNetwork::new, NoServers.followers(),
                 new NodeHeartbeats(this, Optional.empty(), new WatchedLeases(_ -> Optional.empty(), time), time),
                 new WorkloadMemory(), () -> NOW, time);
         GuardPlan _ = plan(observer, "db", waiting);

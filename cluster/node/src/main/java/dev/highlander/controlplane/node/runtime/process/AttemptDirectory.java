@@ -36,22 +36,21 @@ import org.slf4j.LoggerFactory;
  * <li>{@code relay, init, launch, enter, streak}: written before the directory is renamed into place, so always
  *     complete.
  * <li>{@code reads, terminal}: written with them; markers for stdin and a TTY.
- * <li>{@code host, unconfined}: written with them; a plain process's mode, and the marker of a run without a cgroup.
- * <li>{@code command, environment, cgroups, user, gate, pod-ip}: written with them; what a plain process has instead of
- *     {@code init, launch, enter}. See {@link HostLauncher}.
- * <li>{@code stop-signal}: written with them; the name of a host program's stop signal, unless that is SIGTERM.
+ * <li>{@code host, gated, unconfined}: written with them; a plain process's mode, the marker of its gate, and that of a run
+ *     without a cgroup. Of the scripts it has only {@code launch}, in the format of {@link HostLauncher}.
+ * <li>{@code stop-signal}: written with them; the name of a container's stop signal, unless that is SIGTERM.
  * <li>{@code archive}: a link to the folder in the node's log archive that has a host program's log instead of {@code log/}.
- * <li>{@code output}: the FIFO for a plain process's output.
  * <li>{@code claim}: created once, by a hard link. Holds the supervisor's PID, start time, session and boot ID, or
  *     "void" if an agent has ensured that the attempt never runs.
  * <li>{@code pid}: the main process's PID and start time.
- * <li>{@code program-pid}: the same of a host program below a gate, which is then the main process.
+ * <li>{@code control, handlers}: a gate's FIFO for {@link GateControl}, and its socket for hooks and probes.
  * <li>{@code stdin, stdin.end}: FIFOs for the container's input and for signalling EOF.
  * <li>{@code stdout, stderr}: the raw output, which the agent converts into {@code log/}.
  * <li>{@code problem}: the launch script's error if the command could not run; otherwise empty.
  * <li>{@code stopping}: the agent has sent the stop signal. For a host program's run, it lists the sessions that must end.
  * <li>{@code interrupted}: a shutdown has sent SIGTERM to the supervisor.
- * <li>{@code exit}: the exit code, which the supervisor writes over the blanks that the file has from the start.
+ * <li>{@code remaining}: the processes for which a run waits after its command's exit.
+ * <li>{@code exit}: the {@link GateExit}, which the supervisor writes over the blanks that the file has from the start.
  * <li>{@code signalled}: the processes that a {@link DescendingStop} has signalled.
  * <li>{@code ended}: the final state, written atomically by the agent once no process is left.
  * </ul>
@@ -63,7 +62,8 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String VOID = "void";
     /** The process name of a supervisor that cannot write the exit code. */
-    private static final Pattern EXITED_NAME = Pattern.compile("exited ([0-9]{1,3})\n");
+    private static final Pattern EXITED_NAME = Pattern.compile("exited ([0-9]{1,3})(?: ([0-9]{1,3}))?\n");
+    private static final Pattern EXIT = Pattern.compile("([0-9]{1,3})(?: ([0-9]{1,3}))? end\\s*");
 
     /** The supervisor that owns the attempt. */
     record Claim(long pid, long start, long session, String boot) {}
@@ -111,7 +111,7 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
 
     /** Allocates the space for the exit code, so that it can be recorded on a full disk. */
     void reserveExitCode() throws IOException {
-        create("exit", " ".repeat("255 end\n".length()));
+        create("exit", " ".repeat("255 255 end\n".length()));
     }
 
     /** Deletes the files with the variables and the command line, which only a running attempt needs. */
@@ -150,7 +150,7 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
 
     /** Selects the supervisor and the processes around it. In an attempt that 0.5.0 started, the command shares their session. */
     Predicate<ProcStat> supervising(Claim claim) {
-        return Files.exists(file("relay"))
+        return gated() || Files.exists(file("relay"))
                 ? process -> process.session() == claim.session()
                 : process -> process.pid() == claim.pid() || process.pid() == claim.session();
     }
@@ -174,9 +174,9 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
         return Files.exists(file("unconfined"));
     }
 
-    /** Whether it is a plain process below the guard's gate. */
+    /** Whether it is a plain process below a gate. One that 0.10.0 has started has a shell instead. */
     boolean gated() {
-        return Files.exists(file("gate"));
+        return Files.exists(file("gated"));
     }
 
     boolean interrupted() {
@@ -235,45 +235,44 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     }
 
     Optional<ProcessId> mainProcess() throws IOException {
-        return process("pid");
+        return listedIn("pid").stream().findFirst();
     }
 
-    /** The command of a host program that its gate has started. */
-    Optional<ProcessId> gatedProgram() throws IOException {
-        return process("program-pid");
-    }
-
-    /** A plain process's command, which is never its gate; empty unless it is alive. */
+    /** A plain process's command; empty unless it is alive. */
     Optional<ProcessId> liveCommand() throws IOException {
-        Optional<ProcessId> command = gated() ? gatedProgram() : mainProcess();
-        return command.filter(process -> ProcStat.alive(process.pid(), process.start()));
+        return mainProcess().filter(process -> ProcStat.alive(process.pid(), process.start()));
     }
 
-    private Optional<ProcessId> process(String name) throws IOException {
-        return listedIn(name).stream().findFirst();
+    /** The topmost processes for which a run's gate waits, after the command's exit. */
+    List<Long> remaining() throws IOException {
+        return read("remaining").orElse("").lines().map(AttemptDirectory::number).sorted().toList();
     }
 
     /** The command's exit code, once it has exited. */
     Optional<Integer> exitCode() throws IOException {
-        // In this order, because the supervisor exits after the write.
-        Optional<Integer> unwritten = unwrittenExitCode();
-        return unwritten.isPresent() ? unwritten : writtenExitCode();
+        return exit().map(GateExit::code);
     }
 
-    /** The exit code that the supervisor shows as its process name, while it waits for a disk that refuses the write. */
-    Optional<Integer> unwrittenExitCode() throws IOException {
+    Optional<GateExit> exit() throws IOException {
+        // In this order, because the supervisor exits after the write.
+        Optional<GateExit> unwritten = unwrittenExit();
+        return unwritten.isPresent() ? unwritten : writtenExit();
+    }
+
+    /** The exit that the supervisor shows as its process name, while it waits for a disk that refuses the write. */
+    Optional<GateExit> unwrittenExit() throws IOException {
         Claim claim = claim().orElse(null);
         if (claim == null) {
             return Optional.empty();
         }
         Matcher name = EXITED_NAME.matcher(ProcStat.name(claim.pid()));
         boolean shown = name.matches() && ProcStat.alive(claim.pid(), claim.start());
-        return shown ? Optional.of(Integer.valueOf(name.group(1))) : Optional.empty();
+        return shown ? Optional.of(GateExit.of(name)) : Optional.empty();
     }
 
-    Optional<Integer> writtenExitCode() throws IOException {
-        String[] words = read("exit").orElse("").strip().split(" ", -1);
-        return words.length == 2 && words[1].equals("end") ? Optional.of((int) number(words[0])) : Optional.empty();
+    Optional<GateExit> writtenExit() throws IOException {
+        Matcher text = EXIT.matcher(read("exit").orElse(""));
+        return text.matches() ? Optional.of(GateExit.of(text)) : Optional.empty();
     }
 
     int streak() throws IOException {

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.PodUid;
 import java.io.IOException;
 import java.nio.file.ClosedWatchServiceException;
 import java.nio.file.Path;
@@ -15,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -24,11 +27,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the directories of running attempts: collects new output, and finalizes attempts that have exited.
  *
- * <p>One thread waits on inotify. It also polls once a second, for killed supervisors and missed events.
+ * <p>One thread waits on inotify. It also polls once a second, for killed supervisors and missed events. A server may
+ * have a thousand quiet host programs, so of those it checks only the reaper every few seconds, and the files once a minute.
  */
 final class AttemptWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AttemptWatch.class);
     private static final long SWEEP_MILLIS = 1000;
+    /** A host program is quiet after this many sweeps without an event or output. */
+    private static final int QUIET_AFTER = 3;
+    private static final int REAPER_SWEEPS = 5;
+    private static final int FILE_SWEEPS = 60;
     /**
      * Events are batched over this interval, so that a container that logs continuously does not cost the agent a core.
      */
@@ -40,14 +48,23 @@ final class AttemptWatch implements AutoCloseable {
     private final Optional<Consumer<String>> printer;
     private final Map<Attempt, Watched> live = new ConcurrentHashMap<>();
     private final Map<WatchKey, Watched> byKey = new ConcurrentHashMap<>();
+    private final Consumer<PodUid> changed;
+    /** The processes that each run below a gate waits for; a host program's pod has one container. */
+    private final Map<PodUid, List<Long>> remaining = new ConcurrentHashMap<>();
     private final Thread thread;
 
-    /** One attempt under watch. */
+    /**
+     * One attempt under watch.
+     *
+     * @param idleSweeps how many sweeps have passed since anything happened
+     * @param reaper the PID of a host program's reaper, once it is known; otherwise 0
+     */
     private record Watched(AttemptDirectory directory, OutputCollector output, WatchKey key, AtomicBoolean warned,
-            AtomicBoolean settling) {}
+            AtomicBoolean settling, AtomicInteger idleSweeps, AtomicLong reaper) {}
 
     AttemptWatch(WatchService service, Supervision supervision, LongConsumer archiveGrowth,
-            Optional<Consumer<String>> printer) {
+            Optional<Consumer<String>> printer, Consumer<PodUid> changed) {
+        this.changed = changed;
         this.archiveGrowth = archiveGrowth;
         this.printer = printer;
         this.service = new DirectoryWatcher(service);
@@ -68,7 +85,7 @@ final class AttemptWatch implements AutoCloseable {
         WatchKey key = service.register(directory.path());
         Watched watched = new Watched(directory, new OutputCollector(directory, archiveGrowth, printer), key,
                 new AtomicBoolean(),
-                new AtomicBoolean());
+                new AtomicBoolean(), new AtomicInteger(), new AtomicLong());
         live.put(directory.attempt(), watched);
         byKey.put(key, watched);
         return watched.output();
@@ -84,10 +101,15 @@ final class AttemptWatch implements AutoCloseable {
         return live.values().stream().map(watched -> watched.output().directory()).collect(Collectors.toSet());
     }
 
+    List<Long> remaining(PodUid pod) {
+        return remaining.getOrDefault(pod, List.of());
+    }
+
     /** Stops watching a finalized attempt. */
     void forget(Attempt attempt) {
         Watched watched = live.remove(attempt);
         if (watched != null) {
+            remaining.remove(attempt.pod());
             byKey.remove(watched.key());
             service.cancel(watched.key());
             try {
@@ -123,7 +145,9 @@ final class AttemptWatch implements AutoCloseable {
                 }
                 if (System.nanoTime() - sweep >= TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS)) {
                     for (Watched watched : copy(live.values())) {
-                        look(watched);
+                        if (isDue(watched)) {
+                            look(watched);
+                        }
                     }
                     sweep = System.nanoTime();
                 }
@@ -131,6 +155,16 @@ final class AttemptWatch implements AutoCloseable {
         } catch (InterruptedException | ClosedWatchServiceException _) {
             log.debug("stopped watching processes");
         }
+    }
+
+    private static boolean isDue(Watched watched) {
+        int idle = watched.idleSweeps().incrementAndGet();
+        long reaper = watched.reaper().get();
+        if (reaper == 0 || idle <= QUIET_AFTER || idle % FILE_SWEEPS == 0 || watched.warned().get()) {
+            return true;
+        }
+        // A reaper that cannot write the exit code has another name.
+        return idle % REAPER_SWEEPS == 0 && !ProcStat.name(reaper).equals("gate-reaper\n");
     }
 
     private void lookAtSignalled(WatchKey first) {
@@ -144,6 +178,7 @@ final class AttemptWatch implements AutoCloseable {
             Watched watched = byKey.get(key);
             // A failed save causes events itself, so only the sweep retries it.
             if (watched != null && !watched.directory().ended()) {
+                watched.idleSweeps().set(0);
                 look(watched);
             }
         }
@@ -158,13 +193,28 @@ final class AttemptWatch implements AutoCloseable {
                 forget(watched.directory().attempt());
             } else if (supervision.over(watched.directory())) {
                 watched.settling().set(true);
+                watched.reaper().set(0);
                 Thread.ofVirtual().name("node-settle-" + watched.directory().attempt()).start(() -> settle(watched));
             } else {
-                watched.output().collect();
+                if (watched.output().collect()) {
+                    watched.idleSweeps().set(0);
+                }
+                followGate(watched);
                 watched.warned().set(false);
             }
         } catch (IOException e) {
             warnOnce(watched, "cannot monitor container {}: {}", e);
+        }
+    }
+
+    private void followGate(Watched watched) throws IOException {
+        AttemptDirectory directory = watched.directory();
+        if (watched.reaper().get() == 0 && directory.gated()) {
+            watched.reaper().set(directory.claim().map(AttemptDirectory.Claim::pid).orElse(0L));
+        }
+        List<Long> pids = directory.remaining();
+        if (!pids.isEmpty() && !pids.equals(remaining.put(directory.attempt().pod(), pids))) {
+            changed.accept(directory.attempt().pod());
         }
     }
 

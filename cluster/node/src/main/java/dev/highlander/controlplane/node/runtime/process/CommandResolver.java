@@ -42,7 +42,7 @@ record CommandResolver(Path programs) {
         return withWords(launch, command);
     }
 
-    static Launch withWords(Launch launch, List<String> words) {
+    private static Launch withWords(Launch launch, List<String> words) {
         Program program = launch.program();
         return launch.with(
                 new Program(program.image(), words, List.of(), program.environment(), program.workingDirectory()),

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * after its exit. So a pool behind a start script can finish its tasks. No process gets the signal twice, and what a shell starts
  * afterwards, as in a trap, is left alone while that shell lives. Thread-safe.
  *
- * <p>The gate's host.c and run-script.sh follow the same rule.
+ * <p>Only {@link HostStops} uses it.
  */
 final class DescendingStop {
     private static final Set<String> SHELLS = Set.of("sh", "ash", "bash", "busybox", "dash", "ksh", "zsh");

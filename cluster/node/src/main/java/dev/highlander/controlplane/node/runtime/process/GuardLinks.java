@@ -1,20 +1,15 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Mount;
-import dev.highlander.controlplane.node.runtime.StartRefused;
-import dev.highlander.host.HostProgram;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
- * Lets the guard work without private mounts: for a host program, and on a machine that allows none.
+ * Lets the guard work on a machine that allows no private mounts.
  *
  * <p>The guard expects its volumes below {@code /.highlander}. Here each attempt gets a directory of symbolic links instead, and the paths in its
  * command, probes and hooks are changed to that directory. The agent and the installer find it in {@link #VARIABLE}.
@@ -27,13 +22,6 @@ final class GuardLinks {
     private static final String GRANT = "agent";
     private static final String STATUS = "gate";
     private static final List<String> RUN_GATE = List.of(MOUNT_ROOT + TOOLS + "/highlander-gate", "run");
-    private static final List<String> PROBE = List.of(RUN_GATE.getFirst(), "probe", MOUNT_ROOT + STATUS + "/status");
-    /** The index of a probe's action, after its kind, delay and timeout; see probe.c. */
-    private static final int ACTION = 6;
-    /** The last word of the gate's status file; see protocol.c. */
-    private static final Pattern FLAGS = Pattern.compile(" ([0-9]{1,9})\\s*$");
-    private static final int FLAG_LEFTOVERS = 1 << 5;
-    private static final int FLAG_HOOK_FAILED = 1 << 6;
 
     private final Path root;
 
@@ -65,14 +53,6 @@ final class GuardLinks {
         }
     }
 
-    /** If the mount is the volume of the tools, fills it as install.c does, but with links. */
-    static void linkGate(Mount mount, Path gate) throws IOException {
-        if (mount.target().equals(MOUNT_ROOT + TOOLS)) {
-            link(mount.source().resolve("highlander-gate"), gate);
-            link(mount.source().resolve("subreaper"), gate);
-        }
-    }
-
     /** Returns the command with the guard's paths replaced. */
     List<String> relocate(List<String> command) {
         List<String> words = new ArrayList<>();
@@ -83,47 +63,6 @@ final class GuardLinks {
             // These replace the gate's built-in paths. The command's own options follow, and so take precedence.
             words.addAll(RUN_GATE.size(), List.of("--grant", root.resolve(GRANT, "grant").toString(), "--status",
                     root.resolve(STATUS, "status").toString()));
-        }
-        return words;
-    }
-
-    /** Turns a container's gate and its options into the gate of a host program, up to and including the {@code --}. */
-    List<String> hostGate(List<String> gate, HostProgram.Mode mode) throws StartRefused {
-        if (Collections.indexOfSubList(gate, RUN_GATE) != 0) {
-            throw new StartRefused("CreateContainerConfigError",
-                    "the command of a host program with a lease must begin with " + String.join(" ", RUN_GATE));
-        }
-        List<String> words = new ArrayList<>(relocate(gate));
-        words.addAll(List.of(mode.isRun() ? "--host-run" : "--host-process", "--"));
-        return words;
-    }
-
-    /** Whether a gate that has exited had to kill processes after its command's exit. */
-    boolean hasKilledLeftovers() throws IOException {
-        return hasFlag(FLAG_LEFTOVERS);
-    }
-
-    /** Whether the gate has stopped its command for a failed postStart hook. */
-    boolean hasHookFailed() throws IOException {
-        return hasFlag(FLAG_HOOK_FAILED);
-    }
-
-    private boolean hasFlag(int flag) throws IOException {
-        Path status = root.resolve(STATUS, "status");
-        Matcher flags = FLAGS.matcher(Files.exists(status) ? Files.readString(status) : "");
-        return flags.find() && (Integer.parseInt(flags.group(1)) & flag) != 0;
-    }
-
-    /** Whether a command is the gate's wrapper around a probe or hook of this container. */
-    static boolean isProbe(List<String> command) {
-        return Collections.indexOfSubList(command, PROBE) == 0;
-    }
-
-    /** The wrapper runs as root, to read the gate's files. The command that it wraps gets the prefix {@code asUser}. */
-    List<String> hostProbe(List<String> probe, List<String> asUser) {
-        List<String> words = new ArrayList<>(relocate(probe));
-        if (words.size() > ACTION && words.get(ACTION).equals("exec")) {
-            words.addAll(ACTION + 1, asUser);
         }
         return words;
     }

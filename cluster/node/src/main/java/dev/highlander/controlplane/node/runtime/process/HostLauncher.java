@@ -1,10 +1,9 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.StartRefused;
-import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import dev.highlander.host.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,34 +12,41 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the files from which {@code host-program.sh} starts a host program, and builds the commands that call that script.
+ * Writes the file from which the gate starts a host program, and builds the commands that call the gate. The gate keeps the
+ * node's user, and gets nothing of the program's variables or directory: its child applies those after the change of user.
  *
- * <p>A program with a lease runs below the guard's gate. The gate stays root, and gets nothing of the program's
- * variables or directory: the script applies those after the gate has started it, and after the change of user.
+ * @param gate the program {@code highlander-gate}
  */
-record HostLauncher(Machine machine, LaunchResolver resolver) {
+record HostLauncher(Machine machine, LaunchResolver resolver, Path gate) {
     private static final Logger log = LoggerFactory.getLogger(HostLauncher.class);
-    private static final String SCRIPT = ShellResource.read("host-program.sh");
-    /** Tells the gate's wrapper where a network probe goes. */
-    private static final String POD_IP = "HIGHLANDER_POD_IP";
 
-    /** Writes an attempt's files into {@code draft}, which the caller then renames to {@code directory}. */
-    void prepare(Launch asked, AttemptDirectory draft, AttemptDirectory directory)
-            throws StartRefused, IOException, InterruptedException {
+    /** A command beside the program. */
+    enum Handler {
+        /** A hook or a user's command. What it starts lives as long as the program. */
+        HOOK,
+        /** What it leaves behind is killed. */
+        PROBE,
+        /** A user's command with a terminal, which runs outside the gate. */
+        TERMINAL
+    }
+
+    /** Writes an attempt's files into {@code draft}, which the caller then renames. */
+    void prepare(Launch asked, AttemptDirectory draft) throws StartRefused, IOException, InterruptedException {
+        String problem = problem();
+        if (!problem.isEmpty()) {
+            throw new IOException(problem);
+        }
         Files.setPosixFilePermissions(draft.path(), PosixFilePermissions.fromString("rwx------"));
-        // The program's user opens the script through a descriptor.
-        Files.setPosixFilePermissions(Files.writeString(draft.file("relay"), SCRIPT),
-                PosixFilePermissions.fromString("rw-r--r--"));
         draft.create("host", asked.host().orElseThrow().mode().name());
+        draft.create("gated", "");
         try {
-            prepareResolved(asked, resolver.resolve(asked), draft, directory);
+            prepareResolved(resolver.resolve(asked), draft);
         } catch (LaunchFailure e) {
             draft.create("problem", String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
@@ -49,85 +55,78 @@ record HostLauncher(Machine machine, LaunchResolver resolver) {
         }
     }
 
-    private void prepareResolved(Launch asked, Launch launch, AttemptDirectory draft, AttemptDirectory directory)
-            throws StartRefused, LaunchFailure, IOException, InterruptedException {
-        HostProgram.Mode mode = asked.host().orElseThrow().mode();
-        boolean isAgent = GuardContainers.isOnHost(launch, SharedAgent.AGENT);
-        List<Path> cgroups = List.of();
-        if (isAgent || (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0)) {
-            draft.create("unconfined", "");
-        } else {
-            cgroups = machine.cgroups().create(launch.attempt(), launch.limits());
+    /** Why the gate cannot run; empty if it can. Whoever installs it leaves the cause of a failure beside it. */
+    String problem() {
+        if (Files.isExecutable(gate)) {
+            return "";
         }
-        writeWords(draft, "cgroups", cgroups.stream().map(Path::toString).toList());
-
-        List<String> command = launch.program().words();
-        // A host program has no mounts but the guard's.
-        if (!launch.mounts().isEmpty()) {
-            new GuardLinks(draft.path()).create(launch.mounts(), machine.isolation());
-        }
-        if (!launch.mounts().isEmpty() && !isAgent) {
-            int separator = command.indexOf("--");
-            List<String> gate = new GuardLinks(directory.path())
-                    .hostGate(command.subList(0, Math.max(0, separator)), mode);
-            writeWords(draft, "gate", concat(gate, step("granted", directory)));
-            draft.create("pod-ip", asked.program().environment().getOrDefault(POD_IP, ""));
-            command = command.subList(separator + 1, command.size());
-        }
-        writeWords(draft, "command", command);
-        writeWords(draft, "environment", environment(launch));
-        List<String> changeUser = Privileges.drop(launch, Isolation.NONE, machine);
-        if (!changeUser.isEmpty()) {
-            writeWords(draft, "user", changeUser);
+        try {
+            return Files.readString(gate.resolveSibling(ProcessRuntime.GATE_PROBLEM)).strip();
+        } catch (IOException _) {
+            return gate + " is missing or cannot be executed; restart the server, which installs it";
         }
     }
 
-    List<String> supervisorCommand(AttemptDirectory directory) {
-        return concat(machine.tools().restoreSignals(), step("supervise", directory));
-    }
-
-    /** Whether this class has prepared an attempt. A host program that 0.7.0 started has the scripts of a container. */
-    static boolean hasPrepared(AttemptDirectory directory) {
-        return Files.exists(directory.file("cgroups"));
-    }
-
-    /** The command line that runs a probe, a hook or a user's command as the program's user. */
-    static List<String> execCommand(AttemptDirectory directory, List<String> command, boolean terminal)
-            throws IOException {
-        List<String> asUser = step("exec", directory);
-        List<String> words = concat(asUser, command);
-        if (directory.gated() && GuardLinks.isProbe(command)) {
-            words = concat(List.of("env", POD_IP + "=" + Files.readString(directory.file("pod-ip"))),
-                    new GuardLinks(directory.path()).hostProbe(command, asUser));
+    List<String> supervisorCommand(AttemptDirectory directory, Launch launch) {
+        HostProgram host = launch.host().orElseThrow();
+        GateOptions options = launch.gate();
+        List<String> words = new ArrayList<>(List.of(gate.toString(), "host", directory.path().toString(),
+                host.mode().name(), Long.toString(GateControl.centis(options.grace())), host.stopSignal().name()));
+        if (options.stopAsGroup()) {
+            words.add("--stop-as-group");
         }
-        return concat(List.of("setsid", "-w"), terminal ? TerminalDevice.around(words) : words);
-    }
-
-    private List<String> environment(Launch launch) {
-        Map<String, String> variables = new LinkedHashMap<>(launch.program().environment());
-        variables.put(LaunchScript.MARK, launch.attempt().toString());
-        List<String> words = new ArrayList<>(List.of(launch.program().workingDirectory().orElseThrow()));
-        List<String> throughEnv = new ArrayList<>();
-        variables.forEach(
-                (name, value) -> (ShellVariables.canExport(name) ? words : throughEnv).add(name + "=" + value));
-        words.add("--");
-        if (!throughEnv.isEmpty()) {
-            words.addAll(List.of(machine.tools().env(), "--"));
-            words.addAll(throughEnv);
+        if (options.openInput()) {
+            words.add("--stdin");
         }
+        options.epoch().ifPresent(epoch -> words.addAll(List.of("--lease", epoch.directory().toString(),
+                Long.toString(epoch.number()), Long.toString(GateControl.centis(epoch.leaseDuration())))));
         return words;
     }
 
-    private static List<String> step(String name, AttemptDirectory directory) {
-        return List.of("sh", directory.file("relay").toString(), name, directory.path().toString());
+    /** The command line that runs a probe, a hook or a user's command as the program's user. */
+    List<String> execCommand(AttemptDirectory directory, List<String> command, Handler handler) {
+        List<String> words = new ArrayList<>(directory.gated()
+                ? List.of(gate.toString(), "host-exec", directory.path().toString(),
+                        handler.name().toLowerCase(Locale.ROOT))
+                : HostStops.execPrefix(directory));
+        words.addAll(command);
+        // In a session of its own, so that Ctrl-C at the node's terminal does not reach it.
+        List<String> detached = new ArrayList<>(List.of("setsid", "-w"));
+        detached.addAll(handler == Handler.TERMINAL ? TerminalDevice.around(words) : words);
+        return detached;
     }
 
-    private static void writeWords(AttemptDirectory draft, String name, List<String> words) throws IOException {
-        draft.create(name,
-                words.stream().map(LaunchScript::quote).collect(Collectors.joining(" ", "set -- ", " \"$@\"\n")));
+    /** {@code host_start.c} has the format of the file. */
+    private void prepareResolved(Launch launch, AttemptDirectory draft)
+            throws StartRefused, LaunchFailure, IOException {
+        StringBuilder file = new StringBuilder();
+        HostProgram.Mode mode = launch.host().orElseThrow().mode();
+        if (mode.isRun() && launch.limits().memoryBytes() == 0 && launch.limits().cpuMillis() == 0) {
+            draft.create("unconfined", "");
+        } else {
+            for (Path cgroup : machine.cgroups().create(launch.attempt(), launch.limits())) {
+                append(file, 'g', cgroup.toString(), "its cgroup");
+            }
+        }
+        for (String word : Privileges.drop(launch, Isolation.NONE, machine)) {
+            append(file, 'u', word, "`securityContext`");
+        }
+        append(file, 'd', launch.program().workingDirectory().orElseThrow(), "`workingDir`");
+        Map<String, String> variables = new LinkedHashMap<>(launch.program().environment());
+        variables.put(LaunchScript.MARK, launch.attempt().toString());
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            append(file, 'e', variable.getKey() + "=" + variable.getValue(), "the variable " + variable.getKey());
+        }
+        for (String word : launch.program().words()) {
+            append(file, 'c', word, "the command");
+        }
+        draft.create("launch", file.toString());
     }
 
-    private static List<String> concat(List<String> first, List<String> second) {
-        return Stream.concat(first.stream(), second.stream()).toList();
+    private static void append(StringBuilder file, char kind, String word, String source) throws LaunchFailure {
+        if (word.indexOf('\0') >= 0) {
+            throw new LaunchFailure(source + " has a NUL character, which no program can be given; remove it");
+        }
+        file.append(kind).append(word).append('\0');
     }
 }

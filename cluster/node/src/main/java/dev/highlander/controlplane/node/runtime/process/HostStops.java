@@ -4,8 +4,8 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
-import dev.highlander.host.SharedAgent;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -18,21 +18,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The rules for stopping a host program, and for what its command leaves behind.
- *
- * <ul>
- * <li>A process that is stopped: its command gets SIGTERM. Once that has exited, the signal {@linkplain DescendingStop descends}
- *     through what is left, which has the rest of the grace period. After any other exit of the command, everything else
- *     is killed at once.
- * <li>A run that is stopped: all its processes get SIGTERM, and the grace period.
- * <li>Any other stop signal descends at once, in a process and in a run, because a waiting shell can survive SIGINT and SIGQUIT.
- * <li>A run whose command exits: it lasts until its processes have ended, unless it allows concurrent runs.
- * </ul>
- *
- * <p>A run's processes are its command's session and their live descendants. A daemon, which is an orphan with a
- * session of its own, is none of them: a job may restart a server, and the server stays.
- *
- * <p>A program with a lease must also stop while the node is down, so its gate applies these rules; see host.c.
+ * Stops the host programs that 0.10.0 has started below a shell, and that have run on through the upgrade. It applies the
+ * rules that {@code host_stop.c} has for all others. Only that upgrade needs this class, {@link DescendingStop} and
+ * {@link Sessions}.
  */
 final class HostStops {
     private final Machine machine;
@@ -50,12 +38,21 @@ final class HostStops {
         this.changed = changed;
     }
 
+    static boolean hasShellSupervisor(AttemptDirectory attempt) {
+        return Files.exists(attempt.file("cgroups"));
+    }
+
+    /** What runs a command as the user of such a program. Its directory has the script. */
+    static List<String> execPrefix(AttemptDirectory attempt) {
+        return List.of("sh", attempt.file("relay").toString(), "exec", attempt.path().toString());
+    }
+
     /** Begins the orderly stop of an attempt of this boot. */
     void terminate(AttemptDirectory attempt) throws IOException {
         if (descendsAtOnce(attempt)) {
             attempt.markStopping(List.of());
             continueDescent(attempt);
-        } else if (attempt.mode().isRun() && !attempt.gated()) {
+        } else if (attempt.mode().isRun()) {
             terminateAll(processesToStop(attempt));
         } else {
             attempt.markStopping(List.of());
@@ -69,20 +66,12 @@ final class HostStops {
             continueDescent(attempt);
             return !hasReleasedProcesses(attempt) && trackRemaining(attempt, attempt.sessions());
         }
-        if (attempt.attempt().container().equals(SharedAgent.AGENT)) {
-            return false; // The link to the agent process starts no others, so there is no need to search for them.
-        }
-        return !attempt.gated() && (attempt.stopping() || attempt.interrupted()) && stopRestOfProcess(attempt);
+        return (attempt.stopping() || attempt.interrupted()) && stopRestOfProcess(attempt);
     }
 
-    /** Takes the next step for an attempt whose command or gate still runs. */
+    /** Takes the next step for an attempt whose command still runs. */
     void continueBeforeExit(AttemptDirectory attempt) throws IOException {
         continueDescent(attempt);
-        // The status of a run names the processes for which its gate waits.
-        AttemptDirectory.ProcessId program = attempt.gatedProgram().orElse(null);
-        if (program != null && attempt.mode().isRun() && !ProcStat.alive(program.pid(), program.start())) {
-            boolean _ = trackRemaining(attempt, Set.of(new AttemptDirectory.Session(program.pid(), program.start())));
-        }
     }
 
     List<Long> remaining(PodUid pod) {
@@ -115,7 +104,7 @@ final class HostStops {
     }
 
     /**
-     * Makes host-program.sh discard what the processes that outlive a run still write, by killing the {@code cat} below
+     * Makes the shell discard what the processes that outlive a run still write, by killing the {@code cat} below
      * its subshell. The file of the output must have been deleted.
      */
     static void discardFurtherOutput(AttemptDirectory.Claim claim) throws IOException {
@@ -161,9 +150,8 @@ final class HostStops {
         return true;
     }
 
-    /** A gate gets SIGTERM, and sends the stop signal itself. */
     private static boolean descendsAtOnce(AttemptDirectory attempt) throws IOException {
-        return attempt.mode().isPlainProcess() && !attempt.gated() && attempt.stopSignal() != HostSignal.TERM;
+        return attempt.mode().isPlainProcess() && attempt.stopSignal() != HostSignal.TERM;
     }
 
     private void continueDescent(AttemptDirectory attempt) throws IOException {

@@ -6,9 +6,7 @@ import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
-import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +47,7 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
         Program program = launch.program();
         Map<String, String> variables = new LinkedHashMap<>(Map.of("HOME", account.home()));
         if (launch.host().isPresent()) {
-            variables.putAll(hostVariables(launch.host().get(), inheritedBy(launch), account, runAs));
+            variables.putAll(hostVariables(launch.host().get(), inherited.get(), account, runAs));
         }
         variables.putAll(program.environment());
         variables.keySet().removeAll(HostProgram.VARIABLES);
@@ -89,13 +87,6 @@ record LaunchResolver(Machine machine, Supplier<Map<String, String>> inherited) 
         groups.addAll(wanted.groups());
         return new RunAs(OptionalLong.of(account.uid()), OptionalLong.of(gid), List.copyOf(groups),
                 wanted.noNewPrivileges());
-    }
-
-    /** The guard's own processes get nothing of the app's, such as its {@code PATH}. */
-    private Map<String, String> inheritedBy(Launch launch) {
-        boolean isGuard = GuardContainers.isOnHost(launch, SharedAgent.AGENT)
-                || GuardContainers.isOnHost(launch, SharedAgent.INSTALLER);
-        return isGuard ? Map.of() : inherited.get();
     }
 
     private Map<String, String> hostVariables(HostProgram host, Map<String, String> ofNode, Account account,

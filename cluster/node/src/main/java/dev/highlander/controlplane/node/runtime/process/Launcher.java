@@ -2,9 +2,9 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.internal.HostOptions;
+import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Execution;
 import dev.highlander.controlplane.node.runtime.Launch;
-import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
@@ -33,7 +33,7 @@ class Launcher {
     /** The start timeout, because a mount can hang on a network file system. */
     private static final int START_SECONDS = 30;
 
-    /** What a supervisor has told the node. The scripts write "ok" just before they become the command. */
+    /** What a supervisor has told the node. Its child writes "ok" just before it becomes the command. */
     enum Report {
         OK,
         /** It has exited without "ok". */
@@ -52,7 +52,7 @@ class Launcher {
 
     Launcher(Machine machine, LaunchResolver resolver, PodDirectories directories, Optional<HiddenDirectory> hidden) {
         this.directories = directories;
-        this.hostPrograms = new HostLauncher(machine, resolver);
+        this.hostPrograms = new HostLauncher(machine, resolver, directories.gate());
         this.containers = new ContainerLauncher(machine, resolver, directories, hidden);
     }
 
@@ -66,11 +66,11 @@ class Launcher {
             draft.create("stderr", "");
             draft.reserveExitCode();
             HostSignal stopSignal = launch.host().map(HostProgram::stopSignal).orElse(HostSignal.TERM);
-            if (stopSignal != HostSignal.TERM) {
+            if (stopSignal != HostSignal.TERM && !launch.isPlainProcess()) {
                 draft.create("stop-signal", stopSignal.name());
             }
             if (launch.isPlainProcess()) {
-                hostPrograms.prepare(launch, draft, directory);
+                hostPrograms.prepare(launch, draft);
             } else {
                 containers.prepare(launch, draft, directory);
             }
@@ -82,15 +82,17 @@ class Launcher {
         return directory;
     }
 
-    /** Does the work of the guard's installer without a process, and records that as its successful attempt. */
-    void installGate(Launch installer, Path gate, Instant now) throws IOException {
-        for (Mount tools : installer.mounts()) {
-            GuardLinks.linkGate(tools, gate);
-        }
-        AttemptDirectory directory = directories.attempt(installer.attempt());
+    /** Records a successful attempt without a process. */
+    void skip(Attempt attempt, String message, Instant now) throws IOException {
+        AttemptDirectory directory = directories.attempt(attempt);
         AttemptDirectory draft = createDraft(directory);
-        draft.end(new AttemptDirectory.Ending("", now.toEpochMilli(), now.toEpochMilli(), 0, "Completed", ""));
+        draft.end(new AttemptDirectory.Ending("", now.toEpochMilli(), now.toEpochMilli(), 0, "Completed", message));
         Files.move(draft.path(), directory.path(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Why no host program can start; empty if nothing is known against that. */
+    String hostProgramProblem() {
+        return hostPrograms.problem();
     }
 
     private AttemptDirectory createDraft(AttemptDirectory directory) throws IOException {
@@ -110,10 +112,13 @@ class Launcher {
             throws StartRefused, IOException, InterruptedException {
         // The supervisor is a direct child that outlives us. With setsid -f its "ok" would be lost, because Java stops
         // reading a process's output when it exits, even if others still hold the pipe.
-        List<String> words = new ArrayList<>(List.of("setsid"));
-        words.addAll(launch.isPlainProcess()
-                ? hostPrograms.supervisorCommand(directory)
-                : containers.supervisorCommand(directory, launch));
+        List<String> words = new ArrayList<>();
+        if (launch.isPlainProcess()) {
+            words.addAll(hostPrograms.supervisorCommand(directory, launch));
+        } else {
+            words.add("setsid");
+            words.addAll(containers.supervisorCommand(directory, launch));
+        }
         ProcessBuilder builder = builder(words);
         builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
         builder.redirectError(directory.file("supervisor").toFile());
@@ -144,13 +149,14 @@ class Launcher {
     }
 
     /** Runs a command in a running container's namespaces, cgroups, directory and environment. */
-    Execution exec(AttemptDirectory directory, List<String> command, boolean terminal)
+    Execution exec(AttemptDirectory directory, List<String> command, HostLauncher.Handler handler)
             throws StartRefused, IOException {
+        boolean terminal = handler == HostLauncher.Handler.TERMINAL;
         long pid = directory.mainProcess().orElseThrow(
                 () -> new StartRefused("ContainerNotRunning", "container " + directory.attempt() + " is not running"))
                 .pid();
-        List<String> words = HostLauncher.hasPrepared(directory)
-                ? HostLauncher.execCommand(directory, command, terminal)
+        List<String> words = directory.gated() || HostStops.hasShellSupervisor(directory)
+                ? hostPrograms.execCommand(directory, command, handler)
                 : containers.execCommand(directory, pid, command, terminal);
         ProcessBuilder builder = builder(words);
         if (terminal) {

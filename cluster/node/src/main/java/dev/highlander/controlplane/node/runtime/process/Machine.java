@@ -42,8 +42,7 @@ record Machine(Account account, Isolation isolation, Cgroups cgroups, Tools tool
             throw new IOException("the process runtime needs Linux with /proc mounted");
         }
         String setpriv = which("setpriv");
-        Tools tools = new Tools(setpriv, which("env"), supportsTerminals(),
-                Signals.restoringPrefix(Files.readString(Path.of("/proc/self/status")), which("env")));
+        Tools tools = new Tools(setpriv, which("env"), supportsTerminals());
         if (which("setsid").isEmpty() || tools.env().isEmpty()) {
             throw new IOException(
                     "the process runtime needs the programs setsid (util-linux) and env (coreutils) in " + PATH);

@@ -20,16 +20,22 @@ final class PodDirectories {
     private static final Logger log = LoggerFactory.getLogger(PodDirectories.class);
 
     private final PodFolders folders;
+    private final Path gate;
     private final UnsavedEndings unsaved = new UnsavedEndings();
     /** Discarded attempts whose directory could not be deleted yet. */
     private final Set<Attempt> discarded = ConcurrentHashMap.newKeySet();
 
     PodDirectories(Path root) throws IOException {
         this.folders = new PodFolders(root);
+        this.gate = ProcessRuntime.gate(root);
     }
 
     PodFolders folders() {
         return folders;
+    }
+
+    Path gate() {
+        return gate;
     }
 
     Path container(PodUid uid, String container) {

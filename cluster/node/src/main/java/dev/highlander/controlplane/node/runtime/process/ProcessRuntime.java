@@ -21,10 +21,8 @@ import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
-import dev.highlander.controlplane.node.runtime.internal.GuardContainers;
 import dev.highlander.host.HostSignal;
 import dev.highlander.host.ProgramLimits;
-import dev.highlander.host.SharedAgent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -57,6 +55,9 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 public final class ProcessRuntime implements ContainerRuntime {
+    /** The file beside the {@link #gate} that says why it could not be installed. */
+    public static final String GATE_PROBLEM = "highlander-gate.problem";
+
     private static final Logger log = LoggerFactory.getLogger(ProcessRuntime.class);
     /**
      * The first attach within this time of the start gets all output, because {@code kubectl run --attach} cannot
@@ -78,7 +79,6 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final PodNetworkNamespaces networks;
     private final Optional<AddressRange> podRange;
     private final PodRecords records;
-    private final Optional<AgentProcess> agents;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
     private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange,
@@ -91,14 +91,13 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
         this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
-                archive::grew, host.printer());
+                archive::grew, host.printer(), this::announce);
         this.programLimits = host.limits();
         this.refusesImages = host.refusesImages();
         this.launcher = new Launcher(machine, new LaunchResolver(machine, host.inherited()), directories,
                 hidden.map(path -> new HiddenDirectory(path, List.of(programs(directory)))));
         this.networks = new PodNetworkNamespaces(directories.folders());
         this.podRange = podRange;
-        this.agents = AgentProcess.open(directory, machine, System::nanoTime);
         this.commands = new CommandResolver(programs(directory).toAbsolutePath());
     }
 
@@ -161,6 +160,11 @@ public final class ProcessRuntime implements ContainerRuntime {
         return directory.resolve("programs");
     }
 
+    /** Where the caller installs the program that supervises host programs. */
+    public static Path gate(Path directory) {
+        return programs(directory).toAbsolutePath().resolve("highlander-gate");
+    }
+
     private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
         runtime.adopt();
         runtime.watch.start();
@@ -193,24 +197,14 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
-    public boolean sharesAgents() {
-        return agents.isPresent();
-    }
-
-    @Override
-    public boolean isAgentProcessStarting() {
-        return agents.isPresent() && agents.get().isStarting();
-    }
-
-    @Override
-    public boolean isWaitingForLease(Attempt attempt) {
-        AttemptDirectory directory = directories.attempt(attempt);
-        return directory.gated() && !directory.ended() && Files.notExists(directory.file("program-pid"));
+    public String hostProgramProblem() {
+        return launcher.hostProgramProblem();
     }
 
     @Override
     public List<Long> remainingProcesses(PodUid pod) {
-        return hostStops.remaining(pod);
+        List<Long> belowGate = watch.remaining(pod);
+        return belowGate.isEmpty() ? hostStops.remaining(pod) : belowGate;
     }
 
     @Override
@@ -300,16 +294,12 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public void start(Launch asked, Optional<Path> archiveFolder)
             throws StartRefused, IOException, InterruptedException {
-        Launch launch = commands.resolve(asked);
-        if (GuardContainers.isOnHost(launch, SharedAgent.INSTALLER)) {
-            launcher.installGate(launch, commands.programs().resolve(SharedAgent.INSTALLER), clock.instant());
-            return;
-        }
-        if (GuardContainers.isOnHost(launch, SharedAgent.AGENT) && agents.isPresent()) {
-            Path links = new GuardLinks(directories.attempt(launch.attempt()).path()).root();
-            launch = CommandResolver.withWords(launch, agents.get().linkCommand(links));
-        }
-        new AttemptStarter(directories, launcher, watch, supervision).start(launch, archiveFolder);
+        new AttemptStarter(directories, launcher, watch, supervision).start(commands.resolve(asked), archiveFolder);
+    }
+
+    @Override
+    public void skip(Attempt attempt, String message) throws IOException {
+        launcher.skip(attempt, message, clock.instant());
     }
 
     @Override
@@ -322,7 +312,23 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void terminate(Attempt attempt) throws IOException {
-        supervision.terminate(directories.attempt(attempt));
+        terminate(attempt, records.grace(attempt.pod()));
+    }
+
+    @Override
+    public void terminate(Attempt attempt, Duration grace) throws IOException {
+        supervision.terminate(directories.attempt(attempt), grace);
+    }
+
+    @Override
+    public void killForLostLock(Attempt attempt) throws IOException {
+        new GateControl(directories.attempt(attempt)).killForLostLock();
+    }
+
+    @Override
+    public boolean wasStopped(Attempt attempt) throws IOException {
+        AttemptDirectory directory = directories.attempt(attempt);
+        return directory.interrupted() || directory.exit().filter(exit -> exit.has(GateExit.Flag.STOPPED)).isPresent();
     }
 
     @Override
@@ -361,7 +367,13 @@ public final class ProcessRuntime implements ContainerRuntime {
             throw new StartRefused("NoTerminal",
                     "this node cannot allocate a terminal: the program script (util-linux) is missing");
         }
-        return launcher.exec(running(attempt), command, terminal);
+        return launcher.exec(running(attempt), command,
+                terminal ? HostLauncher.Handler.TERMINAL : HostLauncher.Handler.HOOK);
+    }
+
+    @Override
+    public Execution probe(Attempt attempt, List<String> command) throws StartRefused, IOException {
+        return launcher.exec(running(attempt), command, HostLauncher.Handler.PROBE);
     }
 
     @Override
@@ -433,7 +445,6 @@ public final class ProcessRuntime implements ContainerRuntime {
 
     @Override
     public void close() {
-        agents.ifPresent(AgentProcess::close);
         archive.close();
         try {
             watch.close();

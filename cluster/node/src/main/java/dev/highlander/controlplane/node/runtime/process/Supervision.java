@@ -3,7 +3,6 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
-import dev.highlander.host.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -24,13 +23,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops attempts and finalizes those that have exited. An attempt is finalized when all its processes are dead, all its
- * output is in the log, and its result is written. Only then may the next one start. {@link HostStops} has the rules for
- * host programs.
+ * output is in the log, and its result is written. Only then may the next one start. A host program's gate stops
+ * and kills its processes itself.
  */
 final class Supervision {
     private static final Logger log = LoggerFactory.getLogger(Supervision.class);
     /** How long a process may take to die after SIGKILL; one in uninterruptible sleep takes longer. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+    /** After this long, the node kills the processes of a gate that has not. */
+    private static final Duration GATE_TIMEOUT = Duration.ofSeconds(5);
+    private static final String SUPERVISOR_KILLED = "its supervisor was killed";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private final Machine machine;
@@ -67,22 +69,25 @@ final class Supervision {
         // In this order, because the supervisor may write the exit code and exit between the two reads.
         boolean supervised = supervised(directory);
         if (directory.exitCode().isEmpty()) {
-            if (supervised) {
+            if (supervised && !directory.gated()) {
                 hostStops.continueBeforeExit(directory);
             }
             return !supervised;
         }
-        return !isHostProgramOfThisBoot(directory) || !hostStops.continueAfterExit(directory);
+        return !isBelowOldShell(directory) || !hostStops.continueAfterExit(directory);
     }
 
-    private boolean isHostProgramOfThisBoot(AttemptDirectory directory) throws IOException {
-        return directory.mode().isPlainProcess()
+    /** Whether 0.10.0 has started it as a host program, in this boot. */
+    private boolean isBelowOldShell(AttemptDirectory directory) throws IOException {
+        return !directory.gated() && directory.mode().isPlainProcess()
                 && directory.claim().filter(claim -> claim.boot().equals(machine.boot())).isPresent();
     }
 
     /** Sends the stop signal to a container's main process only, as other runtimes do. */
-    void terminate(AttemptDirectory directory) throws IOException {
-        if (isHostProgramOfThisBoot(directory)) {
+    void terminate(AttemptDirectory directory, Duration grace) throws IOException {
+        if (directory.gated()) {
+            new GateControl(directory).stop(grace);
+        } else if (isBelowOldShell(directory)) {
             hostStops.terminate(directory);
         } else if (Files.isDirectory(directory.path()) && supervised(directory)) {
             directory.markStopping(List.of());
@@ -94,10 +99,22 @@ final class Supervision {
     /** Sends SIGKILL to all processes and finalizes the attempt. */
     void kill(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         Optional<AttemptDirectory.Claim> claim = directory.claim();
-        if (claim.isPresent() && claim.get().boot().equals(machine.boot())) {
+        if (claim.isPresent() && claim.get().boot().equals(machine.boot()) && !isKilledByGate(directory)) {
             killAll(directory, claim.get());
         }
         settle(directory, output);
+    }
+
+    private boolean isKilledByGate(AttemptDirectory directory) throws IOException, InterruptedException {
+        if (!directory.gated()) {
+            return false;
+        }
+        new GateControl(directory).kill();
+        Deadline deadline = new Deadline(GATE_TIMEOUT);
+        while (supervised(directory) && directory.exitCode().isEmpty() && !deadline.passed()) {
+            deadline.pause();
+        }
+        return directory.exitCode().isPresent();
     }
 
     /**
@@ -167,7 +184,7 @@ final class Supervision {
             return false;
         }
         if (directory.gated()) {
-            return new GuardLinks(directory.path()).hasKilledLeftovers();
+            return directory.exit().orElseThrow().has(GateExit.Flag.LEFTOVERS);
         }
         // A logger at the end of a pipe needs a moment to exit.
         Deadline deadline = new Deadline(Duration.ofMillis(200));
@@ -196,6 +213,15 @@ final class Supervision {
     /** What is left of a run whose command has exited stays. A run that has lost its supervisor is stopped. */
     private void endProcesses(AttemptDirectory directory, AttemptDirectory.Claim claim)
             throws IOException, InterruptedException {
+        if (directory.gated()) {
+            // The gate spares a run's daemons, and does not know a user's terminal.
+            boolean mayHaveLeftSome = !directory.unconfined()
+                    && (directory.mode().isRun() || !machine.cgroups().processes(directory.attempt()).isEmpty());
+            if (mayHaveLeftSome || directory.exitCode().isEmpty()) {
+                killAll(directory, claim);
+            }
+            return;
+        }
         // The supervisor of a confined plain process stays until the last holder of its output has been killed.
         if (directory.unconfined() || !directory.mode().isPlainProcess()) {
             awaitSupervisor(directory, claim);
@@ -216,7 +242,7 @@ final class Supervision {
             throws IOException {
         directory.deleteSecrets();
         output.finish();
-        if (directory.unconfined() && isHostProgramOfThisBoot(directory)) {
+        if (directory.unconfined() && isBelowOldShell(directory)) {
             AttemptDirectory.Claim claim = directory.claim().orElseThrow();
             if (directory.exitCode().isEmpty() || ProcStat.alive(claim.pid(), claim.start())) {
                 HostStops.discardFurtherOutput(claim);
@@ -230,7 +256,7 @@ final class Supervision {
             throws IOException, InterruptedException {
         Deadline deadline = new Deadline(Duration.ofSeconds(2));
         while (ProcStat.alive(claim.pid(), claim.start()) && !deadline.passed()
-                && directory.unwrittenExitCode().isEmpty()) {
+                && directory.unwrittenExit().isEmpty()) {
             deadline.pause();
         }
     }
@@ -243,10 +269,10 @@ final class Supervision {
         Deadline spared = new Deadline(Duration.ofSeconds(2));
         Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
-            Collection<ProcStat> found = directory.unconfined()
+            Collection<ProcStat> found = directory.unconfined() && !directory.gated()
                     ? HostStops.processesToStop(directory)
                     : ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
-            if (directory.unwrittenExitCode().isPresent()) {
+            if (directory.unwrittenExit().isPresent()) {
                 // Only the supervisor knows the exit code, and would tell it to a restarted node.
                 found = found.stream().filter(supervising.negate()).toList();
             }
@@ -270,35 +296,42 @@ final class Supervision {
         Instant now = clock.instant();
         Instant started = startOf(directory, now);
         boolean outlastedCommand = hostStops.forget(directory.attempt()) || Files.exists(directory.file("signalled"));
-        Instant finished = outlastedCommand || directory.writtenExitCode().isEmpty()
+        Instant finished = outlastedCommand || directory.writtenExit().isEmpty()
                 ? now
                 : directory.timeOf("exit", now);
-        int code = directory.exitCode().orElse(137);
+        GateExit exit = directory.exit().orElse(new GateExit(137, 0));
+        int code = exit.code();
         String problem = directory.problem();
         String reason = "Error";
-        String message = "";
+        String message = describeStop(exit);
         if (directory.exitCode().isEmpty()) {
             reason = sameBoot ? "Error" : "ContainerStatusUnknown";
-            message = sameBoot ? "its supervisor was killed" : "the machine was restarted while it ran";
+            message = sameBoot ? SUPERVISOR_KILLED : "the machine was restarted while it ran";
         } else if (code == 0) {
             reason = "Completed";
-            message = wentToBackground ? HostProgram.WENT_TO_BACKGROUND : "";
+            message = wentToBackground ? HostProgram.WENT_TO_BACKGROUND : message;
         } else if (code == 128 && !problem.isEmpty()) {
             reason = "StartError";
             message = problem;
         } else if (memoryKills > 0) {
             reason = "OOMKilled";
-        } else if (directory.gated() && new GuardLinks(directory.path()).hasHookFailed()) {
-            message = StartFailure.HOOK;
         }
         return new AttemptDirectory.Ending(directory.id(), started.toEpochMilli(), finished.toEpochMilli(), code,
                 reason, message);
     }
 
+    private static String describeStop(GateExit exit) {
+        if (exit.has(GateExit.Flag.LEASE_LOST)) {
+            return "the program was stopped because its lease was lost";
+        }
+        if (exit.has(GateExit.Flag.GATE_DIED)) {
+            return SUPERVISOR_KILLED;
+        }
+        return exit.has(GateExit.Flag.KILLED) ? HostProgram.KILLED : "";
+    }
+
     private static Instant startOf(AttemptDirectory directory, Instant now) throws IOException {
-        Instant started = directory.timeOf("pid", directory.timeOf("claim", now));
-        // The wait for its lease does not count as time that a worker has run.
-        return directory.mode() == HostProgram.Mode.PROCESS ? directory.timeOf("program-pid", started) : started;
+        return directory.timeOf("pid", directory.timeOf("claim", now));
     }
 
     /** A deadline for polling; processes that are not our children cannot be waited for. */

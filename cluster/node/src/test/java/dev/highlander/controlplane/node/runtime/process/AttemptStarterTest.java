@@ -47,7 +47,8 @@ class AttemptStarterTest {
         InstantSource clock = InstantSource.system();
         supervision = new Supervision(machine, clock,
                 new HostStops(machine, new PodRecords(directories), clock, _ -> {}), _ -> {});
-        watch = new AttemptWatch(folder.getFileSystem().newWatchService(), supervision, _ -> {}, Optional.empty());
+        watch = new AttemptWatch(folder.getFileSystem().newWatchService(), supervision, _ -> {}, Optional.empty(),
+                _ -> {});
     }
 
     @AfterEach

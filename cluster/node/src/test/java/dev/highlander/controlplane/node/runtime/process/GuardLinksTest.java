@@ -48,18 +48,6 @@ class GuardLinksTest {
     }
 
     @Test
-    void onlyTheWrapperOfThisContainersProbesStaysRoot() {
-        String gate = "/.highlander/bin/highlander-gate";
-        List<String> probe = List.of(gate, "probe", "/.highlander/gate/status", "liveness", "0", "1", "exec", "id");
-
-        assertThat(GuardLinks.isProbe(probe)).isTrue();
-        assertThat(new GuardLinks(Path.of("/a")).hostProbe(probe, List.of("as-user"))).endsWith("exec", "as-user",
-                "id");
-        assertThat(List.of(List.of(gate, "probe", "/etc/status"), List.of(gate, "run", "--", "id")))
-                .noneMatch(GuardLinks::isProbe);
-    }
-
-    @Test
     void otherMountPathsGetNoLinks() {
         assertThat(List.of("/data", "/.highlander/../up", "/.highlander//etc")).noneMatch(
                 target -> GuardLinks.areNeeded(Isolation.NONE, List.of(new Mount("data", pod, target, false))));

@@ -10,11 +10,14 @@ import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.Execution;
+import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Limits;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.RunAs;
+import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostProgram.Mode;
 import dev.highlander.host.HostSignal;
@@ -27,7 +30,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,19 +38,20 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host programs as real processes. Each script starts in a directory of the test, and writes the PIDs of its children there. */
 @Tag("integration")
 class HostProgramsTest {
     private static final String BACKGROUND = "sleep 300 >/dev/null 2>&1 & echo $! >background.pid; ";
     private static final String DAEMON = "setsid -f sh -c 'echo $$ >daemon.pid; exec sleep 300' >/dev/null 2>&1; until [ -s daemon.pid ]; do sleep 0.01; done; ";
+    private static final String WORKER = "sh -c 'trap \"echo TERM >>steps; exit 0\" TERM; echo $$ >worker.pid; while :; do sleep 0.05 & wait; done'";
 
     private final Machine machine = Machines.detected();
     private final PodUid pod = new PodUid(UUID.randomUUID().toString());
@@ -58,8 +61,14 @@ class HostProgramsTest {
 
     HostProgramsTest(@TempDir Path directory) throws Exception {
         this.directory = Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        installGate(directory.resolve("node"));
         this.runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
         runtime.open(new PodRecord(pod, "default", "job", 0, Duration.ofMinutes(5), Instant.now()));
+    }
+
+    @BeforeAll
+    static void requireGate() {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
     }
 
     @AfterEach
@@ -189,15 +198,80 @@ class HostProgramsTest {
     }
 
     @Test
-    void aProgramCanTrapSignalsThatTheNodeIgnores() throws Exception {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "trap '' HUP INT QUIT; exec \"$@\"", "sh"));
-        List<String> showStatus = List.of("cat", "/proc/self/status");
-        String ignoring = Machine.run(Stream.concat(command.stream(), showStatus.stream()).toList()).output();
-        assertThat(ignoring).containsPattern("SigIgn:.*7\n");
+    void aWorkerBehindATrapGetsItsSignalBeforeItIsKilled() throws Exception {
+        runtime.start(script(Mode.PROCESS, "trap : TERM; " + WORKER + "; true").build());
+        assertThat(isAlive("worker")).isTrue();
 
-        command.addAll(Signals.restoringPrefix(ignoring, machine.tools().env()));
-        command.addAll(showStatus);
-        assertThat(Machine.run(command).output()).containsPattern("SigIgn:.*0\n");
+        runtime.terminate(attempt, Duration.ofSeconds(6));
+
+        assertThat(exit().message()).isEmpty();
+        assertThat(directory.resolve("steps")).hasContent("TERM");
+    }
+
+    @Test
+    void withStopAsGroupAllProcessesGetTheSignalAtOnce() throws Exception {
+        runtime.start(script(Mode.PROCESS, "trap : TERM; " + WORKER + "; true")
+                .gate(new GateOptions(Duration.ofHours(1), true, false, Optional.empty())).build());
+        assertThat(isAlive("worker")).isTrue();
+
+        runtime.terminate(attempt, Duration.ofHours(1));
+
+        assertThat(exit().exitCode()).isZero();
+        assertThat(directory.resolve("steps")).hasContent("TERM");
+    }
+
+    @Test
+    void aPausedProgramIsContinuedForItsStopSignal() throws Exception {
+        runtime.start(script(Mode.PROCESS, "exec " + WORKER).build());
+        assertThat(Machine.run(List.of("sh", "-c", "kill -STOP " + pid("worker"))).exitCode()).isZero();
+        await().until(() -> ProcStat.of(pid("worker")).orElseThrow().state() == 'T');
+
+        runtime.terminate(attempt, Duration.ofHours(1));
+
+        assertThat(exit().exitCode()).isZero();
+        assertThat(directory.resolve("steps")).hasContent("TERM");
+    }
+
+    @Test
+    void theInputEndsAtOnceUnlessItIsKeptOpen() throws Exception {
+        String script = "timeout 0.3 cat /dev/stdin; echo $?";
+        assertThat(output(script(Mode.PROCESS, script))).isEqualTo("0\n");
+        assertThat(output(
+                script(Mode.PROCESS, script).gate(new GateOptions(Duration.ofHours(1), false, true, Optional.empty()))))
+                .isEqualTo("124\n");
+    }
+
+    @Test
+    void whatAHookStartsEndsWithTheWorkerAndWhatAProbeStartsEndsWithTheProbe() throws Exception {
+        runtime.start(script(Mode.PROCESS, "exec sleep 300").build());
+        try (Execution hook = runtime.exec(attempt, List.of("sh", "-c", DAEMON + "exit 3"));
+                Execution probe = runtime.probe(attempt, List.of("sh", "-c", BACKGROUND))) {
+            assertThat(hook.await(Duration.ofMinutes(1))).hasValue(3);
+            assertThat(probe.await(Duration.ofMinutes(1))).hasValue(0);
+        }
+        await().until(() -> !isAlive("background"));
+        assertThat(isAlive("daemon")).isTrue();
+
+        runtime.stop(attempt, Duration.ofMinutes(1));
+        assertThat(isAlive("daemon")).isFalse();
+    }
+
+    @Test
+    void aProbeThatIsGivenUpIsKilled() throws Exception {
+        runtime.start(script(Mode.PROCESS, "exec sleep 300").build());
+        try (Execution _ = runtime.probe(attempt, List.of("sh", "-c", BACKGROUND + "wait"))) {
+            assertThat(isAlive("background")).isTrue();
+        }
+        await().until(() -> !isAlive("background"));
+    }
+
+    @Test
+    void aMissingGateIsAFaultOfTheMachineThatCostsNoAttempt() throws Exception {
+        Files.delete(ProcessRuntime.gate(directory.resolve("node")));
+
+        assertThat(runtime.hostProgramProblem()).contains("highlander-gate is missing");
+        assertThatThrownBy(() -> runtime.start(script(Mode.PROCESS, "true").build())).isInstanceOf(StartRefused.class);
+        assertThat(runtime.observe(pod).orElseThrow().containers()).isEmpty();
     }
 
     @Test
@@ -276,13 +350,13 @@ class HostProgramsTest {
         runtime.start(
                 script(Mode.PROCESS, "sh -c 'trap \"\" TERM; echo $$ >worker.pid; exec sleep 300'; true").build());
         assertThat(isAlive("worker")).isTrue();
-        runtime.terminate(attempt);
+        runtime.terminate(attempt, Duration.ofSeconds(1));
         runtime.close();
+        await().until(() -> !isAlive("worker"));
 
-        runtime = ProcessRuntime.open(directory.resolve("node"),
-                InstantSource.offset(InstantSource.system(), Duration.ofMinutes(6)), machine);
+        runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
         assertThat(exit().exitCode()).isEqualTo(143);
-        assertThat(isAlive("worker")).isFalse();
+        assertThat(exit().message()).isEqualTo(HostProgram.KILLED);
     }
 
     @ParameterizedTest
@@ -300,8 +374,9 @@ class HostProgramsTest {
     void theExitCodeIsRecordedOnAFullDisk(Mode mode) throws Exception {
         assumeTrue(machine.root() && machine.isolation().mounts(), "needs root");
         String disk = Files.createDirectory(directory.resolve("disk")).toString();
-        assertThat(Machine.run(List.of("mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", disk)).exitCode()).isZero();
+        assertThat(Machine.run(List.of("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk)).exitCode()).isZero();
         try {
+            installGate(Path.of(disk));
             Launcher launcher = new Launcher(machine.with(machine.isolation(), Cgroups.NONE),
                     new PodDirectories(Path.of(disk)), Optional.empty());
             Launch launch = script(mode, "cat /dev/zero >disk/ballast 2>/dev/null; exit 7").build();
@@ -313,20 +388,17 @@ class HostProgramsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"sh", "bash --posix"})
-    void everyVariableOfTheShellCanBeSet(String shell) throws Exception {
+    @Test
+    void everyVariableOfAShellCanBeSet() throws Exception {
         Map<String, String> variables = new TreeMap<>();
         String names = Machine.run(List.of("bash", "-c", "f() { compgen -v; }; : | :; f")).output();
         for (String name : (names + "LC_ALL\nOLDPWD\nPS1\nstep\nodd.name").split("\n", -1)) {
             variables.put(name, "it's $" + name);
         }
         assertThat(variables).containsKeys("UID", "RANDOM");
-        AttemptDirectory files = new Launcher(machine, new PodDirectories(directory.resolve("other")), Optional.empty())
-                .prepare(as("", "", "true").environment(variables).build());
 
-        String printed = Machine.run(List.of("sh", "-c", shell + " \"$0/relay\" exec \"$0\" \"$1\" 2>&1",
-                files.path().toString(), machine.tools().env())).output();
+        String printed = output(new LaunchBuilder(attempt, List.of(machine.tools().env()))
+                .host(new HostProgram(Mode.CONCURRENT_RUN, "", "")).environment(variables));
 
         assertThat(printed.lines()).allMatch(line -> line.contains("="))
                 .containsAll(variables.entrySet().stream().map(Object::toString).toList());
@@ -390,6 +462,11 @@ class HostProgramsTest {
         Path inner = Files.createDirectories(directory.resolve("private/inner"));
         Files.setPosixFilePermissions(directory.resolve("private"), PosixFilePermissions.fromString("rwx------"));
         assertThat(startError(as("daemon", "", "ls").workingDirectory(inner.toString()))).contains("may not enter it");
+    }
+
+    private static void installGate(Path node) throws IOException {
+        Files.createDirectories(ProcessRuntime.programs(node));
+        NativeGate.install(ProcessRuntime.gate(node));
     }
 
     private LaunchBuilder as(String user, String envFile, String script) {

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Console;
+import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.Image;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Limits;
@@ -28,6 +29,7 @@ final class LaunchBuilder {
     private Optional<Attempt> companion = Optional.empty();
     private Console console = Console.NONE;
     private Optional<HostProgram> host = Optional.empty();
+    private GateOptions gate = GateOptions.DEFAULT;
 
     LaunchBuilder(Attempt attempt, List<String> command) {
         this.attempt = attempt;
@@ -84,9 +86,14 @@ final class LaunchBuilder {
         return this;
     }
 
+    LaunchBuilder gate(GateOptions options) {
+        gate = options;
+        return this;
+    }
+
     Launch build() {
         return new Launch(attempt, 0, "web", Map.of(),
                 new Program(Image.named("none"), command, List.of(), environment, workingDirectory), mounts, runAs,
-                rights, limits, new Sharing(false, false, companion), console, host);
+                rights, limits, new Sharing(false, false, companion), console, host, gate);
     }
 }

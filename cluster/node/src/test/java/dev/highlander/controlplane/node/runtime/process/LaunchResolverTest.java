@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.SharedAgent;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -18,13 +17,11 @@ class LaunchResolverTest {
     LaunchResolverTest() throws Exception {}
 
     @Test
-    void neitherContainersNorTheGuardInheritVariables() throws Exception {
+    void containersInheritNoVariables() throws Exception {
         HostProgram host = new HostProgram(HostProgram.Mode.PROCESS, "", "");
 
         assertThat(variablesOf(launch("main").host(host))).containsKey("SHOP");
         assertThat(variablesOf(launch("main"))).doesNotContainKey("SHOP");
-        assertThat(variablesOf(launch(SharedAgent.AGENT).host(host))).doesNotContainKey("SHOP");
-        assertThat(variablesOf(launch(SharedAgent.INSTALLER).host(host))).doesNotContainKey("SHOP");
     }
 
     private static LaunchBuilder launch(String container) {
