@@ -37,7 +37,8 @@ class PlainManifestTest {
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",
                             "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false",
                             "guard.label.enabled", "false", "rbac.keepStatusRole", "false"));
-            String text = HEAD + NAMESPACE_PIN.matcher(release.manifestText()).replaceAll("").lines().filter(line -> !OF_HELM.matcher(line).matches())
+            String text = HEAD + NAMESPACE_PIN.matcher(release.manifestText()).replaceAll("").lines()
+                    .filter(line -> !OF_HELM.matcher(line).matches())
                     .collect(Collectors.joining("\n", "", "\n"));
             if ("write".equals(System.getProperty("highlander.deploy"))) {
                 Files.writeString(FILE, text);
