@@ -238,7 +238,7 @@ int host_main(int argc, char **argv) {
     centis started = now();
     struct outcome *outcome = mmap(NULL, sizeof *outcome, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     umask(077);
-    if (outcome == MAP_FAILED || setsid() < 0 || chdir(argv[0]) != 0) {
+    if (outcome == MAP_FAILED || (getsid(0) != getpid() && setsid() < 0) || chdir(argv[0]) != 0) {
         fail("cannot supervise %s: %m", argv[0]);
     }
     // With different names and process groups, one `pkill` does not end both reaper and gate.

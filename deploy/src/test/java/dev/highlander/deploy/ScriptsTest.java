@@ -62,13 +62,13 @@ class ScriptsTest {
     }
 
     @Test
-    void theHeapOfUpFollowsItsLimitsUpToHalfTheMemory() throws Exception {
+    void theHeapOfUpFollowsItsLimitUpToHalfTheMemory() throws Exception {
         String twoGib = ". deploy/archive/lib/jvm-options.sh; kib=2097152 mib=320; fit_programs up %s; echo $mib";
 
         assertThat(run(twoGib.formatted(""), 0)).isEqualTo("928\n");
-        assertThat(run(twoGib.formatted("--max-programs 2000 --max-failover-programs=10"), 0)).isEqualTo("548\n");
-        assertThat(run(twoGib.formatted("--max-programs=10 --max-failover-programs 10"), 0)).isEqualTo("320\n");
-        assertThat(run(twoGib.formatted("--max-failover-programs 1000"), 0)).isEqualTo("1024\n");
+        assertThat(run(twoGib.formatted("--max-programs 500"), 0)).isEqualTo("528\n");
+        assertThat(run(twoGib.formatted("--max-programs=10"), 0)).isEqualTo("320\n");
+        assertThat(run(twoGib.formatted("--max-programs 2000"), 0)).isEqualTo("1024\n");
         assertThat(run(twoGib.formatted("--max-programs many"), 0)).isEqualTo("928\n");
     }
 

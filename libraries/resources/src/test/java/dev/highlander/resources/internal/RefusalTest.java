@@ -38,6 +38,9 @@ class RefusalTest {
             PROCESS  => template: {spec: {containers: [{name: main, command: [$$]}]}} => containers[0].command[0]
             PROCESS  => command: [a, $$(A), $B]                                     =>
             PROCESS  => script: {commands: [kill $$]}                               =>
+            PROCESS  => command: [a], failover: true, guard: {standbys: 1}          => guard.standbys: found `1`
+            PROCESS  => command: [a], failover: true, guard: {prePull: true}        => guard.prePull: found `true`
+            PROCESS  => command: [a], failover: true, guard: {leaseDuration: 5s}    =>
             PROCESS  => image: b, command: [a, $$]                                  =>
             PROCESS  => image: b, restartPolicy: OnFailure, maxRestarts: 5          => maxRestarts: found `5`
             PROCESS  => image: b, restartPolicy: OnFailure                          =>

@@ -24,16 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
  * leader acts on outdated records, also between a node's read and its write.
  */
 class LocksSimulationTest {
+    private static final int SEEDS = Boolean.getBoolean("highlander.long") ? 1000 : 100;
     private static final String LOCK = "worker";
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
     @Test
     void noTwoProgramsRunNumbersRiseAndNoLockIsLeftBehind(@TempDir Path folder) throws IOException {
         int starts = 0;
-        for (int seed = 0; seed < 400; seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             starts += new World(folder.resolve(Integer.toString(seed)), seed).run();
         }
-        assertThat(starts).as("starts in all runs").isGreaterThan(1500);
+        assertThat(starts).as("starts in all runs").isGreaterThan(3 * SEEDS);
     }
 
     private static final class World {

@@ -150,6 +150,28 @@ class AccessTest {
     }
 
     @Test
+    void aNodeWritesOnlyTheLeasesOfItsServerAndTheLocksOfItsPrograms() throws Exception {
+        String leases = "/apis/coordination.k8s.io/v1/namespaces/";
+        for (String name : List.of("wanted", "other")) {
+            admin("POST", leases + "default/leases", "{'metadata':{'name':'" + name + "'}}", 201);
+        }
+        admin("POST", CORE + "pods", "{'metadata':{'name':'p'},'spec':{'nodeName':'a','containers':[{'name':'main',"
+                + "'image':'i','env':[{'name':'HIGHLANDER_HOST_LOCK','value':'wanted,15000,0,'}]}]}}", 201);
+        TrustedUser a = new TrustedUser("system:node:a", List.of("system:nodes"));
+        TrustedUser b = new TrustedUser("system:node:b", List.of("system:nodes"));
+        String patch = "{'spec':{'holderIdentity':'p'}}";
+        String server = "server.a.1f-15000-0";
+        String created = "{'metadata':{'name':'" + server + "'}}";
+
+        assertThat(ask(a, "PATCH", leases + "default/leases/wanted", patch, Map.of()).status()).isEqualTo(200);
+        assertThat(ask(a, "PATCH", leases + "default/leases/other", patch, Map.of()).status()).isEqualTo(403);
+        assertThat(ask(a, "DELETE", leases + "default/leases/wanted", "", Map.of()).status()).isEqualTo(403);
+        assertThat(ask(b, "PATCH", leases + "default/leases/wanted", patch, Map.of()).status()).isEqualTo(403);
+        assertThat(ask(b, "PUT", leases + "kube-system/leases/" + server, created, Map.of()).status()).isEqualTo(403);
+        assertThat(ask(a, "PUT", leases + "kube-system/leases/" + server, created, Map.of()).status()).isEqualTo(201);
+    }
+
+    @Test
     void aStartRepairsDefaultRolesUnlessTheyOptOut() throws Exception {
         String extra = "{'verbs':['get'],'nonResourceURLs':['/metrics']}";
         admin("PATCH", RBAC + "clusterroles/system:discovery", "{'rules':[" + extra + "]}", 200);

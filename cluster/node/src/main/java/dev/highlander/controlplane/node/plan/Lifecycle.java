@@ -277,7 +277,11 @@ final class Lifecycle {
 
     private void startUnlessBlocked(Container container, int number, int streak, boolean init) {
         if (view.preparation().isPresent()) {
-            wakeAt(view.preparation().get().end(view.deadlines(), view.now()));
+            Obstacle preparation = view.preparation().get();
+            if (!preparation.reason().equals("ContainerCreating")) {
+                waiting.put(container.getName(), preparation);
+            }
+            wakeAt(preparation.end(view.deadlines(), view.now()));
             return;
         }
         Obstacle obstacle = view.obstacles().get(container.getName());

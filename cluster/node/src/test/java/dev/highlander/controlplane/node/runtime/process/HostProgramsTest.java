@@ -122,7 +122,7 @@ class HostProgramsTest {
         runtime.close();
         runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
         assertThat(state()).isInstanceOf(ContainerState.Running.class);
-        assertThat(runtime.remainingProcesses(pod)).containsExactly(pid("background"));
+        await().until(() -> runtime.remainingProcesses(pod).equals(List.of(pid("background"))));
 
         kill("background");
         assertThat(exit().exitCode()).isEqualTo(3);
