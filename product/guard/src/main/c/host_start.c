@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 // The program's user may not enter the attempt's directory, so it gets what it needs as open descriptors.
@@ -151,7 +152,7 @@ static _Noreturn void start_program(void) {
 // A program must be able to trap a signal that the node has inherited as ignored.
 static void reset_signals(void) {
     for (int number = 1; number < NSIG; number++) {
-        signal(number, SIG_DFL);
+        syscall(SYS_rt_sigaction, number, (const long[8]){0}, NULL, NSIG / 8); // SIG_DFL, also for the two that libc reserves
     }
     sigset_t none;
     sigemptyset(&none);
