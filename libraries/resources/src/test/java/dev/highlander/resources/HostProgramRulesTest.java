@@ -63,7 +63,7 @@ class HostProgramRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            concurrencyPolicy: Forbid   | false | 15
+            concurrencyPolicy: Forbid   | false | 60
             guard: {leaseDuration: 30s} | false | 30
             guard: {leaseDuration: 30s} | true  | 0
             concurrencyPolicy: Allow    | false | 0

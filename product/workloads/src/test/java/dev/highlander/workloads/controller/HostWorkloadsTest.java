@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
 import dev.highlander.host.PodNotice;
+import dev.highlander.host.ProgramLock;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
@@ -89,18 +90,14 @@ class HostWorkloadsTest {
     }
 
     @Test
-    void theGuardOfAProgramWithFailoverIsRootAndHasNoneOfItsSettings() {
-        String fields = "failover: true, guard: {}, securityContext: {runAsUser: 33}, workingDir: /srv, env: {LD_PRELOAD: /a.so}";
+    void aProgramWithFailoverNeedsALockAndNoFurtherContainer() {
+        String fields = "failover: true, guard: {}";
         Workload workload = workload(WorkloadKind.PROCESS, fields);
         Pod pod = (Pod) render(WorkloadKind.PROCESS, fields);
         WorkloadGuard.applyTo(pod, workload, WorkloadGuard.settings(workload, "", "guard", IDENTITY).orElseThrow());
 
-        assertThat(pod.getSpec().getNodeSelector()).containsKey(HostProgram.FAILOVER_NODE_LABEL);
-        assertThat(pod.getSpec().getInitContainers()).hasSize(2).allSatisfy(container -> {
-            assertThat(container.getSecurityContext().getRunAsUser()).isZero();
-            assertThat(container.getWorkingDir()).isNull();
-            assertThat(container.getEnv()).noneMatch(variable -> variable.getName().equals("LD_PRELOAD"));
-        });
+        assertThat(ProgramLock.of(pod.getSpec()).orElseThrow().leaseDuration()).hasSeconds(15);
+        assertThat(pod.getSpec().getInitContainers()).isEmpty();
     }
 
     @Test

@@ -28,6 +28,9 @@ final class ImageDelays {
     private ImageDelays() {}
 
     static List<OutagePart> of(OutageFacts facts) {
+        if (HostProgram.isIn(facts.holder().getSpec())) {
+            return List.of();
+        }
         if (facts.candidates() instanceof Candidates.Known(List<Node> next) && !next.isEmpty()
                 && next.stream().allMatch(ImageDelays::pullsNoImages)) {
             return List.of();
