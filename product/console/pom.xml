@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-server</artifactId>
     </dependency>

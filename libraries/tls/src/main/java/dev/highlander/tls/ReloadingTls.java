@@ -1,10 +1,7 @@
 package dev.highlander.tls;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,27 +18,13 @@ import org.jspecify.annotations.Nullable;
  * not match the certificate, the last valid ones stay in use.
  */
 public final class ReloadingTls {
-    private final Path certificate;
-    private final Path key;
-    private final Optional<Path> authorities;
     private final Duration checkInterval;
     private final LongSupplier nanos;
-    private final Listener listener;
     // Guarded by this: all of them.
+    private final ReloadingFiles<TlsMaterial> files;
     private Version current;
     private Version previous;
-    private List<FileState> loaded;
     private long checkedAt;
-    private @Nullable String lastFailure;
-
-    /** Receives the outcome of each reload. */
-    public interface Listener {
-        /** Called when changed files have been loaded and are in use. */
-        void reloaded(TlsMaterial material);
-
-        /** Called when the files cannot be loaded, once for each distinct reason. {@code kept} stays in use. */
-        void failed(TlsMaterial kept, IOException reason);
-    }
 
     /** One reading of the files. A handshake finds it again by its alias. */
     record Version(long number, TlsMaterial material) {
@@ -49,8 +32,6 @@ public final class ReloadingTls {
             return Long.toString(number);
         }
     }
-
-    private record FileState(FileTime modified, long size, @Nullable Object identity) {}
 
     /**
      * Reads the files.
@@ -60,15 +41,13 @@ public final class ReloadingTls {
      * @throws IOException if a file is missing or damaged; the message names it
      */
     public ReloadingTls(Path certificate, Path key, Optional<Path> authorities, Duration checkInterval,
-            LongSupplier nanos, Listener listener) throws IOException {
-        this.certificate = certificate;
-        this.key = key;
-        this.authorities = authorities;
+            LongSupplier nanos, ReloadingFiles.Listener<TlsMaterial> listener) throws IOException {
+        List<Path> paths = new ArrayList<>(List.of(certificate, key));
+        authorities.ifPresent(paths::add);
         this.checkInterval = checkInterval;
         this.nanos = nanos;
-        this.listener = listener;
-        this.loaded = fileStates();
-        this.current = new Version(0, TlsMaterial.read(certificate, key, authorities));
+        this.files = new ReloadingFiles<>(paths, () -> TlsMaterial.read(certificate, key, authorities), listener);
+        this.current = new Version(0, files.content());
         this.previous = current;
         this.checkedAt = nanos.getAsLong();
     }
@@ -87,7 +66,10 @@ public final class ReloadingTls {
         long now = nanos.getAsLong();
         if (now - checkedAt >= checkInterval.toNanos()) {
             checkedAt = now;
-            reloadIfChanged();
+            if (files.refresh() && !files.content().equals(current.material())) {
+                previous = current;
+                current = new Version(current.number() + 1, files.content());
+            }
         }
         return current;
     }
@@ -98,39 +80,5 @@ public final class ReloadingTls {
             return current.material();
         }
         return previous.alias().equals(alias) ? previous.material() : null;
-    }
-
-    private synchronized void reloadIfChanged() {
-        try {
-            // Before the content, so that a write during the reading shows at the next check.
-            List<FileState> now = fileStates();
-            if (!now.equals(loaded)) {
-                Version next = new Version(current.number() + 1, TlsMaterial.read(certificate, key, authorities));
-                previous = current;
-                current = next;
-                loaded = now;
-                listener.reloaded(next.material());
-            }
-            lastFailure = null;
-        } catch (IOException e) {
-            if (!e.toString().equals(lastFailure)) {
-                lastFailure = e.toString();
-                listener.failed(current.material(), e);
-            }
-        }
-    }
-
-    private List<FileState> fileStates() throws IOException {
-        List<FileState> states = new ArrayList<>(List.of(state(certificate), state(key)));
-        if (authorities.isPresent()) {
-            states.add(state(authorities.get()));
-        }
-        return states;
-    }
-
-    /** Follows symbolic links, because Kubernetes replaces a Secret by exchanging one. */
-    private static FileState state(Path file) throws IOException {
-        BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-        return new FileState(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey());
     }
 }

@@ -4,6 +4,7 @@ import dev.highlander.app.cli.ConfigOptions;
 import dev.highlander.app.cli.Configuration;
 import dev.highlander.app.cli.ProgramLimitOptions;
 import dev.highlander.app.cli.UserError;
+import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.cron.internal.TimeZones;
@@ -89,6 +90,8 @@ final class ValidateCommand implements Runnable {
                     : loadWith(with, String.valueOf(installed.getFileName()));
             Configuration.rejectRefused("the configuration", loaded.config().workloads(), loaded.warnings());
             loaded.warnings().forEach(spec.commandLine().getErr()::println);
+            ConsoleEntrance.usersFileProblems(loaded.config())
+                    .forEach(problem -> spec.commandLine().getErr().println("warning: " + problem));
             limits.warnings(loaded.config().workloads()).forEach(spec.commandLine().getErr()::println);
             loaded.truncation().map(Truncation::problem)
                     .filter(sign -> sign.path().isEmpty() && !loaded.config().workloadsComplete())

@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Authenticator {
     static final String CHALLENGE = "Bearer realm=\"highlander\"";
-    private static final String COOKIE = "highlander-session";
+    private static final String COOKIE_PREFIX = "highlander-session-";
     /** The user for whom a proxy or the CLI claims to act. It labels orders, and grants nothing. */
     private static final String FORWARDED_USER = "X-Forwarded-User";
+    /** Tells the page that a sign-in would help, although the status is not 401. */
+    private static final String SESSION_STATE = "X-Highlander-Session";
 
     private final Access access;
 
@@ -65,16 +67,13 @@ final class Authenticator {
                 + (caller.role() == Role.RUN ? ", so " + caller.describeJobs() : ""));
     }
 
-    /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. */
+    /** Serves {@code /api/session}: returns the caller's role, exchanges a token for a session cookie, or signs out. The last two may block. */
     BufferedResponse session(Request request, Response response) {
         return switch (request.getMethod()) {
-            case "GET", "HEAD" ->
-                caller(request).map(this::sessionResponse).orElseGet(() -> unauthenticated(request, response));
+            case "GET", "HEAD" -> caller(request).map(caller -> sessionResponse(request, caller, usesSession(request)))
+                    .orElseGet(() -> unauthenticated(request, response));
             case "POST" -> signIn(request, response);
-            case "DELETE" -> {
-                cookie(request, response, "", 0);
-                yield BufferedResponse.success(Map.of());
-            }
+            case "DELETE" -> signOut(request, response);
             default -> {
                 response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD, POST, DELETE");
                 yield BufferedResponse.error(405, "only GET, POST and DELETE are served here");
@@ -94,20 +93,42 @@ final class Authenticator {
         if (caller.get().role().covers(Role.READ)) {
             cookie(request, response, session.get(), Access.sessionSeconds());
         }
-        return sessionResponse(caller.get());
+        return sessionResponse(request, caller.get(), true);
     }
 
-    private BufferedResponse sessionResponse(Caller caller) {
+    /** After a failure the browser keeps its cookie, so that it can try again. */
+    private BufferedResponse signOut(Request request, Response response) {
+        if (!access.close(session(request))) {
+            return BufferedResponse.error(503, "the sign-out could not be recorded, so other servers may still accept"
+                    + " this session, and so may this one after a restart; sign out again later");
+        }
+        cookie(request, response, "", 0);
+        return BufferedResponse.success(Map.of());
+    }
+
+    /** Whether nothing but its cookie admits a request, so that a sign-out would end its access. */
+    private boolean usesSession(Request request) {
+        return access.caller(authorization(request), "", certificate(request)).isEmpty();
+    }
+
+    private BufferedResponse sessionResponse(Request request, Caller caller, boolean canSignOut) {
         if (!caller.role().covers(Role.READ)) {
             return forbidden(caller, Role.READ);
         }
         Map<String, Object> document = new LinkedHashMap<>();
         document.put("role", caller.role().toString());
         document.put("guarded", access.isGuarded());
+        document.put("name", author(caller, request));
+        document.put("canSignOut", canSignOut);
         return BufferedResponse.success(document);
     }
 
-    static BufferedResponse unauthenticated(Request request, Response response) {
+    BufferedResponse unauthenticated(Request request, Response response) {
+        if (authorization(request).isEmpty() && access.cannotCheck(session(request))) {
+            response.getHeaders().put(SESSION_STATE, "unknown");
+            return BufferedResponse.error(503, "this server cannot check whether your session has been signed out,"
+                    + " because it cannot reach its store; sign in again to use it meanwhile");
+        }
         response.getHeaders().put(HttpHeader.WWW_AUTHENTICATE, CHALLENGE);
         return BufferedResponse.error(401, authorization(request).isEmpty()
                 ? "this console requires a token: Authorization: Bearer …"
@@ -120,8 +141,13 @@ final class Authenticator {
     }
 
     private static String session(Request request) {
-        return Request.getCookies(request).stream().filter(cookie -> cookie.getName().equals(COOKIE))
+        return Request.getCookies(request).stream().filter(cookie -> cookie.getName().equals(cookieName(request)))
                 .map(HttpCookie::getValue).findFirst().orElse("");
+    }
+
+    /** A browser shares its cookies among all ports of a host, so the name has the port that the browser uses. */
+    private static String cookieName(Request request) {
+        return COOKIE_PREFIX + Request.getServerPort(request);
     }
 
     /** The client certificate, which the TLS handshake has verified. */
@@ -139,7 +165,7 @@ final class Authenticator {
         // A client that forges a proxy's header only restricts its own cookie.
         boolean https = secure(request) != null
                 || "https".equalsIgnoreCase(request.getHeaders().get(HttpHeader.X_FORWARDED_PROTO));
-        response.getHeaders().add(HttpHeader.SET_COOKIE, COOKIE + "=" + value + "; Path=/; Max-Age=" + seconds
-                + "; HttpOnly; SameSite=Strict" + (https ? "; Secure" : ""));
+        Response.addCookie(response, HttpCookie.build(cookieName(request), value).path("/").maxAge(seconds)
+                .httpOnly(true).sameSite(HttpCookie.SameSite.STRICT).secure(https).build());
     }
 }

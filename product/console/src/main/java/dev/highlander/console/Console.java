@@ -159,6 +159,8 @@ public final class Console implements AutoCloseable {
         http.setUseInputDirectByteBuffers(false);
         http.setUseOutputDirectByteBuffers(false);
         http.setSendServerVersion(false);
+        // Otherwise Jetty takes a header from the connection's cache that differs only in case, and so changes a token.
+        http.setHeaderCacheCaseSensitive(true);
         http.setSendDateHeader(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
         HttpConnectionFactory plain = new HttpConnectionFactory(http);

@@ -124,14 +124,19 @@ final class ConsoleHandler extends Handler.Abstract {
 
     private void serve(Request request, Response response, Callback callback, Route route, boolean metricsOnly) {
         if (route == Route.SESSION) {
-            send(request, response, callback, authenticator.session(request, response));
+            Runnable respond = () -> send(request, response, callback, authenticator.session(request, response));
+            if (isRead(request)) {
+                respond.run();
+            } else {
+                runBlocking(request, response, callback, respond);
+            }
             return;
         }
         String path = Request.getPathInContext(request);
         boolean open = isOpen(route);
         Caller caller = open ? null : authenticator.caller(request).orElse(null);
         if (!open && caller == null) {
-            send(request, response, callback, Authenticator.unauthenticated(request, response));
+            send(request, response, callback, authenticator.unauthenticated(request, response));
         } else if (caller != null && !route.allows(caller.role())) {
             send(request, response, callback, Authenticator.forbidden(caller, route.neededRole()));
         } else if (!isRead(request) && (metricsOnly || route == Route.UNKNOWN_ORDER)) {
@@ -172,6 +177,7 @@ final class ConsoleHandler extends Handler.Abstract {
             case RUNS -> query -> workloads.runs(path, query);
             case ARCHIVED_LOGS -> query -> workloads.archive(path, query);
             case TIMELINE -> query -> workloads.timeline(path, query);
+            case COPIES -> query -> workloads.copies(path, query);
             case ROLLOUT -> query -> workloads.rollout(path, query);
             case OUTAGE -> query -> workloads.outage(path, query);
             case NODE_LOSS -> workloads::nodeLoss;

@@ -37,6 +37,9 @@ final class Dashboard {
         if (source.servers().isPresent()) {
             summary.put("hasServers", true);
         }
+        if (source.servers().isPresent() && source.controllers().controllers().size() > 1) {
+            summary.put("severalServers", true);
+        }
         source.hostOnlyNamespaces().ifPresent(namespaces -> summary.put("hostOnlyNamespaces", namespaces));
         source.tenantPause().ifPresent(pause -> summary.put("tenantPause", pause));
         return summary;

@@ -1,6 +1,7 @@
 package dev.highlander.console;
 
 import dev.highlander.console.internal.BufferedResponse;
+import dev.highlander.console.internal.NameFilter;
 import dev.highlander.console.internal.StatusDocuments;
 import dev.highlander.console.internal.WorkloadRow;
 import dev.highlander.console.model.EventView;
@@ -39,7 +40,8 @@ final class Overview {
             "restarts", Comparator.comparingInt(row -> row.workload().restarts()),
             "changed", Comparator.comparing(row -> row.workload().lastTransition().orElse(Instant.MIN)));
     private static final Map<String, Predicate<WorkloadRow>> HEALTH = Map.of(
-            "healthy", WorkloadRow::healthy,
+            "healthy", WorkloadRow::healthyAndWanted,
+            "suspended", WorkloadRow::suspended,
             "unhealthy", row -> !row.healthy(),
             "failed", WorkloadRow::failed);
     private static final Map<String, Predicate<WorkloadRow>> KINDS = Map.of(
@@ -85,14 +87,15 @@ final class Overview {
         String filter = parameter(query, "filter", "").strip().toLowerCase(Locale.ROOT);
         String namespace = parameter(query, "namespace", "");
         BiPredicate<String, String> named = (space, name) -> (namespace.isEmpty() || namespace.equals(space))
-                && contains(space + "/" + name, filter);
+                && NameFilter.matches(space, name, filter);
         Instant now = clock.instant();
         List<WorkloadStatusView> views = source.workloads();
         List<WorkloadRow> workloads = views.stream().map(view -> WorkloadRow.of(view, now)).toList();
         List<PodView> pods = source.pods();
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("counts", Map.of("workloads", workloads.size(), "pods", pods.size(),
-                "healthy", count(workloads, WorkloadRow::healthy), "failed", count(workloads, WorkloadRow::failed),
+                "healthy", count(workloads, WorkloadRow::healthyAndWanted), "suspended", count(workloads, WorkloadRow::suspended),
+ "unhealthy", count(workloads, row -> !row.healthy()), "failed", count(workloads, WorkloadRow::failed),
                 "guarded", count(workloads, WorkloadRow::guarded), "atRisk", count(workloads, WorkloadRow::atRisk),
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
         overview.put("starting", count(workloads, row -> row.starting(now)));

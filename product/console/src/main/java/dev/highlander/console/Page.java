@@ -16,7 +16,7 @@ final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final List<String> SCRIPTS = List.of("actions.js", "all-runs.js", "archive.js", "console.js",
             "controllers.js",
-            "cron.js",
+            "copies.js", "cron.js",
             "health.js", "leader.js",
             "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "servers.js", "shards.js", "table.js",
             "timeline.js",

@@ -96,6 +96,15 @@ final class Browser implements AutoCloseable {
         driver.navigate().refresh();
     }
 
+    void back() {
+        driver.navigate().back();
+    }
+
+    /** The value of a JavaScript expression, as text. */
+    String evaluate(String expression) {
+        return String.valueOf(driver.executeScript("return " + expression));
+    }
+
     String address() {
         return String.valueOf(driver.getCurrentUrl());
     }

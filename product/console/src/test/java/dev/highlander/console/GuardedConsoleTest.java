@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +45,7 @@ class GuardedConsoleTest {
     void start(@TempDir Path folder) throws IOException {
         Access access = Access.by(List.of(
                 TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), READS)),
-                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), false,
+                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), Optional.empty(), false, null,
                 InstantSource.fixed(SampleSource.NOW));
         console = Console.start(
                 new ConsoleSettings("127.0.0.1", 0, Optional.empty(), "/metrics", access, Optional.empty()), source,
@@ -178,7 +179,16 @@ class GuardedConsoleTest {
                 "Access-Control-Request-Method", "POST").headers().map()).doesNotContainKey(
                         "access-control-allow-origin");
         assertThat(send("DELETE", "/api/session", "", "Cookie", shown).headers().firstValue("Set-Cookie").orElse(""))
-                .contains("Max-Age=0");
+                .contains("Expires=Thu, 01 Jan 1970");
+        assertThat(send("GET", "/api/workloads", "", "Cookie", shown).statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void aTokenInOtherCapitalsIsRefusedAlsoOnTheSameConnection() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            assertThat(send("GET", "/status", READS).statusCode()).isEqualTo(200);
+            assertThat(send("GET", "/status", READS.toUpperCase(Locale.ROOT)).statusCode()).isEqualTo(401);
+        }
     }
 
     @Test
@@ -197,7 +207,7 @@ class GuardedConsoleTest {
                     "").getBytes(UTF_8));
 
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains(" 200 ",
-                    "SameSite=Strict; Secure");
+                    "SameSite=Strict", "; Secure");
         }
     }
 }

@@ -70,6 +70,12 @@ class OverviewTest {
     }
 
     @Test
+    void theFilterMatchesANamespaceOnlyWithASlash() throws IOException {
+        assertThat(get("filter", "billing").at("/data/workloads/matches").asInt()).isZero();
+        assertThat(get("filter", "billing/").at("/data/workloads/matches").asInt()).isEqualTo(2);
+    }
+
+    @Test
     void aFailoverCountsForAnHourAndAPlannedHandOverDoesNot() throws IOException {
         source.addInjected();
         JsonNode data = get("guard", "guarded").get("data");
@@ -82,7 +88,7 @@ class OverviewTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"health,ill,'failed, healthy, unhealthy'", "kind,job,'cronjob, injected'", "guard,yes,no-standby",
+    @CsvSource({"health,ill,'failed, healthy, suspended, unhealthy'", "kind,job,'cronjob, injected'", "guard,yes,no-standby",
         "sort,size,'changed, kind, name'", "podSort,-,'age, name'", "page,0,a page number",
         "podPage,99999999999,a page number"})
     void aBadParameterIsNamedWithWhatIsExpected(String name, String value, String expected) throws IOException {

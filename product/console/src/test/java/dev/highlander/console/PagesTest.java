@@ -387,8 +387,7 @@ class PagesTest {
     void aPipelinesTokenCannotSignIn(@TempDir Path folder) throws IOException {
         String token = "runs-0123456789abcdef";
         console.close();
-        console = start(Access.by(List.of(), false, CLOCK)
-                .withUsers(Files.writeString(folder.resolve("users"), "ci run " + token + " default/daily-report")));
+        console = start(Access.by(List.of(), Optional.of(Files.writeString(folder.resolve("users"), "ci run " + token + " default/daily-report")), false, null, CLOCK));
         browser.open(address("/"));
 
         browser.find("#token").sendKeys(token, Keys.ENTER);
@@ -466,7 +465,7 @@ class PagesTest {
         String token = "reads-0123456789abcdef";
         console.close();
         console = start(Access.by(
-                List.of(TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), token))), false, CLOCK));
+                List.of(TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), token))), Optional.empty(), false, null, CLOCK));
         browser.open(address(GUARDED));
         browser.find("#token").sendKeys("wrong", Keys.ENTER);
         shows("#login-said", "not valid");
@@ -492,6 +491,9 @@ class PagesTest {
         console.close();
         shows("#lost", "The controller does not respond");
         assertThat(browser.texts(NAMES)).hasSize(8);
+        assertThat(browser.text("h1")).isEqualTo("The state is unknown");
+        assertThat(browser.texts("#workloads .state")).containsOnly("Unknown");
+        assertThat(browser.evaluate("document.title")).startsWith("State unknown");
     }
 
     private Console start(Access access) throws IOException {

@@ -58,6 +58,7 @@ class RoutesAndRolesTest {
             EVENT_STREAM    GET /api/events-stream                           401  403  200  200
             SHARD_STREAM    GET /api/shards-stream                           401  403  200  200
             SERVERS         GET /api/servers                                 401  403  200  200
+            COPIES          GET /api/copies/batch/export                     401  403  200  200
             STOP_BLOCKERS   GET /api/servers/stop-blockers                   401  403  200  200
             RUNS            GET /api/runs                                    401  200  200  200
             RUNS            GET /api/runs/batch/export                       401  200  200  200

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The sample with a Raft group and a standby, to which a test of the pages can add many workloads or hostile text. */
-final class ScenarioSource extends SampleSource {
+class ScenarioSource extends SampleSource {
     static final String MARKUP = "<img id=\"injected\" src=x onerror=\"document.title='injected'\"></pre><b>'&amp;";
 
     volatile boolean hostOnly;

@@ -51,7 +51,7 @@ final class TeamConsole implements AutoCloseable {
                         .formatted(token("ops"), token("support"), token("ci")));
         InstantSource clock = InstantSource.fixed(SampleSource.NOW);
         console = Console.start(new ConsoleSettings("127.0.0.1", 0, Optional.of(0), "/metrics",
-                Access.by(List.of(), false, clock).withUsers(users), Optional.empty()), source, source, source,
+                Access.by(List.of(), Optional.of(users), false, null, clock), Optional.empty()), source, source, source,
                 new HighlanderMetrics(false), clock);
     }
 

@@ -1,5 +1,6 @@
 package dev.highlander.pki;
 
+import dev.highlander.tls.SubjectName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -2,18 +2,24 @@ package dev.highlander.server.servers;
 
 import static java.util.Objects.requireNonNullElse;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.guard.internal.witness.UdpNetwork;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.StartClaim;
 import dev.highlander.host.StartProblem;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.server.saved.ServerReports;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.objects.MarkedObject;
+import dev.highlander.workloads.base.objects.ObjectName;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.cron.rules.Run;
 import dev.highlander.workloads.guard.placement.NodeFit;
 import dev.highlander.workloads.guard.placement.SpareCapacity;
+import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeStatus;
@@ -37,7 +43,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Carries out {@code highlander servers} on Nodes and pods. A drain cordons the Node, and deletes its workers' pods with their grace period, so each
- * replacement waits for its predecessor as after a restart. It keeps no state, and works on any server.
+ * replacement waits for its predecessor as after a restart. It works on any server, because its only state is on the Node: the pods that the drain has to move.
  *
  * @param self this server's node
  * @param paused whether a workload is paused, in which case its pod would not be replaced
@@ -46,6 +52,11 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
         Predicate<WorkloadKey> paused) implements ServerControl {
     private static final Logger LOG = LoggerFactory.getLogger(ServerMaintenance.class);
     private static final int MAX_ATTEMPTS = 5;
+    /**
+     * The uids of the workers' pods that a drain has found on its Node. Only these are moved, so {@code kubectl cordon} stops
+     * nothing, and a replacement that ignores the cordon is not stopped again and again.
+     */
+    private static final String DRAINED_PODS = "highlander.plexobject.io/drained-pods";
 
     @Override
     public List<Server> list() {
@@ -68,22 +79,58 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
     @Override
     public String drain(String name) {
         return call(() -> {
-            setUnschedulable(name, true);
+            // First, so that no pod arrives after the list.
+            cordon(name, true, "");
+            List<String> workers = activePods(name).stream().filter(pod -> runName(pod).isEmpty())
+                    .map(pod -> pod.getMetadata().getUid()).toList();
+            Node node = cordon(name, true, String.join(",", workers));
             List<Node> nodes = client.nodes().list().getItems();
-            for (Pod pod : activePods(name)) {
-                if (!pod.isMarkedForDeletion() && runName(pod).isEmpty() && whyItStays(pod, nodes).isEmpty()) {
-                    // Its replacement may have the same name.
-                    client.resource(pod).lockResourceVersion(pod.getMetadata().getResourceVersion()).delete();
-                }
-            }
-            return "server " + name + " starts no more programs until `highlander servers resume " + name + "`";
+            moveWorkers(node, nodes);
+            boolean noneLeft = nodes.stream()
+                    .noneMatch(other -> readyStatus(other).equals("True") && !isUnschedulable(other));
+            return "server " + name + " starts no more programs until `highlander servers resume " + name + "`"
+                    + (noneLeft ? ". Warning: no other server is ready, so no run starts anywhere" : "");
         });
+    }
+
+    @Override
+    public void continueDrains() {
+        List<Node> nodes = client.nodes().list().getItems();
+        for (Node node : nodes) {
+            if (drainedPods(node).isEmpty()) {
+                continue;
+            }
+            try {
+                if (isUnschedulable(node)) {
+                    moveWorkers(node, nodes);
+                } else {
+                    // `kubectl uncordon` has ended the drain.
+                    node.getMetadata().getAnnotations().remove(DRAINED_PODS);
+                    client.resource(node).update();
+                }
+            } catch (KubernetesClientException e) {
+                if (!ApiErrors.isConflict(e)) {
+                    throw e;
+                }
+                LOG.debug("drain is continued later, as an object has just changed", e);
+            }
+        }
+    }
+
+    private void moveWorkers(Node node, List<Node> nodes) {
+        for (Pod pod : activePods(node.getMetadata().getName())) {
+            if (!pod.isMarkedForDeletion() && drainedPods(node).contains(pod.getMetadata().getUid())
+                    && whyItStays(pod, nodes).isEmpty()) {
+                // Its replacement may have the same name.
+                client.resource(pod).lockResourceVersion(pod.getMetadata().getResourceVersion()).delete();
+            }
+        }
     }
 
     @Override
     public String resume(String name) {
         return call(() -> {
-            setUnschedulable(name, false);
+            cordon(name, false, "");
             return "server " + name + " may start programs again; those that have moved stay where they are";
         });
     }
@@ -107,6 +154,7 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
             // Fails if the server has reported in the meantime.
             client.resource(node).lockResourceVersion(node.getMetadata().getResourceVersion()).delete();
             LOG.info("server removed name={}", name);
+            releaseWorkers(name);
             return "server " + name
                     + " is removed; a program that may run only there waits until you change its `server`"
                     + (ServerReports.leavesOnlyOutdated(node, client.nodes().list().getItems())
@@ -129,9 +177,26 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
         return "server " + name + " was removed before. " + leases.force();
     }
 
+    /** Spares the workers without {@code failover} the minute after which the pod collector would remove their pods. */
+    private void releaseWorkers(String removed) {
+        try {
+            for (Pod pod : activePods(removed)) {
+                if (new MarkedObject(pod).workload().isPresent() && runName(pod).isEmpty()
+                        && HostProgram.isIn(pod.getSpec()) && !StartClaim.isRequired(pod)) {
+                    // Its replacement may have the same name.
+                    client.raw(ObjectName.of(pod).path(), "DELETE", new DeleteOptionsBuilder().withGracePeriodSeconds(0L)
+                            .withNewPreconditions().withUid(pod.getMetadata().getUid()).endPreconditions().build());
+                }
+            }
+        } catch (KubernetesClientException e) {
+            LOG.info("workers of a removed server are left to the pod collector name={} error=\"{}\"", removed,
+                    ApiErrors.message(e));
+        }
+    }
+
     private Server server(Node node, List<Node> nodes, Map<String, List<Pod>> pods) {
         String name = node.getMetadata().getName();
-        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, nodes)).toList();
+        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, node, nodes)).toList();
         Optional<Long> offset = name.equals(self) ? Optional.of(0L) : clocks.of(name).map(Duration::toMillis);
         return new Server(name, name.equals(self), state(node, programs), isUnschedulable(node), version(node), offset,
                 programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "",
@@ -149,11 +214,15 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
         return programs.stream().anyMatch(program -> program.staysBecause().isEmpty()) ? State.Draining : State.Drained;
     }
 
-    private Program program(Pod pod, List<Node> nodes) {
+    private Program program(Pod pod, Node node, List<Node> nodes) {
         String run = runName(pod);
         boolean stopping = pod.isMarkedForDeletion();
-        return new Program(pod.getMetadata().getNamespace(), programName(pod), run, stopping,
-                run.isEmpty() && !stopping ? whyItStays(pod, nodes) : "");
+        String stays = run.isEmpty() && !stopping ? whyItStays(pod, nodes) : "";
+        if (run.isEmpty() && !stopping && stays.isEmpty() && isUnschedulable(node)
+                && !drainedPods(node).contains(pod.getMetadata().getUid())) {
+            stays = "the server was only cordoned, or drained before it started; drain the server to move it";
+        }
+        return new Program(pod.getMetadata().getNamespace(), programName(pod), run, stopping, stays);
     }
 
     static String programName(Pod pod) {
@@ -192,9 +261,16 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
                 .filter(pod -> !new PodFacts(pod).ended()).toList();
     }
 
-    private void setUnschedulable(String name, boolean unschedulable) {
-        client.nodes().withName(name).patch(PatchContext.of(PatchType.JSON_MERGE),
-                "{\"spec\":{\"unschedulable\":" + unschedulable + "}}");
+    private Node cordon(String name, boolean unschedulable, String drainedPods) {
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/spec").put("unschedulable", unschedulable);
+        patch.withObject("/metadata/annotations").put(DRAINED_PODS, drainedPods.isEmpty() ? null : drainedPods);
+        return client.nodes().withName(name).patch(PatchContext.of(PatchType.JSON_MERGE), patch.toString());
+    }
+
+    private static List<String> drainedPods(Node node) {
+        String uids = new MarkedObject(node).annotation(DRAINED_PODS);
+        return uids.isEmpty() ? List.of() : List.of(uids.split(",", -1));
     }
 
     private static boolean isUnschedulable(Node node) {

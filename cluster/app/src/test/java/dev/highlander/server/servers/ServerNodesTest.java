@@ -150,6 +150,51 @@ class ServerNodesTest {
     }
 
     @Test
+    void aDrainMovesAWorkerAsSoonAsAnotherServerMayRunIt() {
+        server("one", "127.0.0.1", 10250);
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("worker", "WorkloadProcess", "");
+        assertThat(maintenance.drain("one")).doesNotContain("Warning");
+        assertThat(maintenance.drain("two")).contains("no other server is ready");
+        maintenance.continueDrains();
+        assertThat(two().programs().getFirst().staysBecause()).isEqualTo("no other server may run it");
+
+        maintenance.resume("one");
+        maintenance.continueDrains();
+        assertThat(two().programs().getFirst().stopping()).isTrue();
+    }
+
+    @Test
+    void aCordonMovesNothingEvenAfterADrainThatKubectlHasEnded() {
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("worker", "WorkloadProcess", "");
+        maintenance.drain("two");
+        for (boolean cordoned : List.of(false, true)) {
+            client.nodes().withName("two").patch(PatchContext.of(PatchType.JSON_MERGE),
+                    "{\"spec\":{\"unschedulable\":" + cordoned + "}}");
+            maintenance.continueDrains();
+        }
+        server("one", "127.0.0.1", 10250);
+        maintenance.continueDrains();
+
+        assertThat(two().state()).isEqualTo(ServerControl.State.Drained);
+        assertThat(two().programs().getFirst().staysBecause()).contains("only cordoned");
+    }
+
+    @Test
+    void aRemovalReleasesAWorkerAtOnceButNotARun() {
+        server("two", "127.0.0.2", 10250);
+        podOnTwo("worker", "WorkloadProcess", HostProgram.NODE_LABEL + ": 'true'");
+        podOnTwo("backup", "Job", HostProgram.NODE_LABEL + ": 'true'");
+        silenceTwo();
+
+        maintenance.remove("two", true);
+
+        assertThat(client.pods().inNamespace("default").list().getItems()).extracting(pod -> pod.getMetadata().getName())
+                .containsExactly("backup-pod");
+    }
+
+    @Test
     void aRunningServerIsNeverRemovedAndASilentOneOnlyAfterAConfirmation() {
         server("two", "127.0.0.2", 10250);
         podOnTwo("worker", "WorkloadProcess", "");

@@ -62,7 +62,7 @@ class TeamTest {
     @AfterAll
     void stop() {
         up.close();
-        assertThat(up.said()).contains("line=3").doesNotContain(token(""));
+        assertThat(up.said()).contains("line 3 grants nothing").doesNotContain(token(""));
     }
 
     @Test
@@ -123,6 +123,18 @@ class TeamTest {
                 "add --confirm-off");
         assertThat(as("ops", "servers", "remove", "gone", "--force-failover", "--confirm-off").err())
                 .contains("no server is called gone");
+    }
+
+    @Test
+    void validateReloadAndDoctorReportTheBadLineOfTheUsersFile() {
+        String data = folder.resolve("data").toString();
+        for (List<String> command : List.of(List.of("validate", folder.resolve("up.yaml").toString()),
+                List.of("reload", "--data-dir", data), List.of("doctor", "--kubeconfig", data + "/kubeconfig"))) {
+            Printed printed = RunningWorld.command(command.toArray(String[]::new));
+
+            assertThat(printed.out() + printed.err()).as(command.getFirst()).contains("line 3 grants nothing")
+                    .doesNotContain(token(""));
+        }
     }
 
     private static String token(String user) {

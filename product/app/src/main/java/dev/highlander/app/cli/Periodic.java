@@ -36,11 +36,18 @@ public final class Periodic implements AutoCloseable {
     /** The first run is after one pause. */
     public static Periodic start(String name, Duration pause, TimeSource time, Runnable task) {
         Periodic periodic = new Periodic(name, pause, time, task);
-        periodic.schedule();
+        periodic.schedule(pause);
         return periodic;
     }
 
-    /** The same, until the task returns true. */
+    /** The same with a first run at once. */
+    public static Periodic startNow(String name, Duration pause, TimeSource time, Runnable task) {
+        Periodic periodic = new Periodic(name, pause, time, task);
+        periodic.schedule(Duration.ZERO);
+        return periodic;
+    }
+
+    /** Like {@link #start}, until the task returns true. */
     public static Periodic until(String name, Duration pause, TimeSource time, BooleanSupplier task) {
         CompletableFuture<Periodic> self = new CompletableFuture<>();
         self.complete(start(name, pause, time, () -> {
@@ -51,10 +58,10 @@ public final class Periodic implements AutoCloseable {
         return self.join();
     }
 
-    private synchronized void schedule() {
+    private synchronized void schedule(Duration delay) {
         if (!closed) {
             // The time source's own thread must not wait for a disk or a server.
-            timer = time.after(pause, () -> Thread.ofVirtual().name(name).start(this::run));
+            timer = time.after(delay, () -> Thread.ofVirtual().name(name).start(this::run));
         }
     }
 
@@ -72,7 +79,7 @@ public final class Periodic implements AutoCloseable {
                 LOG.error("task={} failed and is retried", name, e);
             }
         } finally {
-            schedule();
+            schedule(pause);
         }
     }
 

@@ -5,7 +5,7 @@ import java.io.Writer;
 import java.util.HexFormat;
 
 /**
- * Escapes control characters, so that text from workloads cannot control a terminal. The escapes are also valid in a
+ * Escapes control characters, so that text from workloads cannot control a terminal or reverse the text after it. The escapes are also valid in a
  * JSON string.
  */
 public final class Printable {
@@ -16,7 +16,7 @@ public final class Printable {
         StringBuilder shown = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (Character.isISOControl(c) && c != '\n' && c != '\t') {
+            if ((Character.isISOControl(c) && c != '\n' && c != '\t') || changesDirection(c)) {
                 shown.append('\\').append('u').append(HexFormat.of().toHexDigits(c));
             } else {
                 shown.append(c);
@@ -53,5 +53,10 @@ public final class Printable {
                 return target.checkError();
             }
         };
+    }
+
+    /** Unicode's embeddings, overrides and isolates. Right-to-left text reads properly without them. */
+    private static boolean changesDirection(char c) {
+        return (c >= 0x202A && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
     }
 }

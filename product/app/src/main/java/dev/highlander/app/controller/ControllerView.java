@@ -14,6 +14,7 @@ import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.RaftView;
 import dev.highlander.console.model.Readiness;
+import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.console.model.ShardsView;
 import dev.highlander.console.model.StatusSource;
@@ -30,6 +31,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.base.reasons.WorkloadReport;
+import dev.highlander.workloads.controller.WorkloadInspection;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,12 +42,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The console's view of a controller, and its operations. All reads are from memory. */
+/** The console's view of a controller, and its operations. All reads are from memory, except for the output of a failed job. */
 public final class ControllerView implements StatusSource, LeaderControl {
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
 
@@ -153,7 +156,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
                 ownership.map(held -> held.epoch().value()).orElse(election.lastLease() == null
                         ? 0L
                         : election.lastLease().epoch().value()),
-                controller.leader().orElse(""),
+                // Without its store it knows only who led before.
+                leads || store().connected() ? controller.leader().orElse("") : "",
                 changes.stream().map(LeadershipChange::from).filter(from -> !from.isEmpty()).findFirst().orElse(""),
                 leads ? newest.map(LeadershipChange::timestamp) : Optional.empty(),
                 newest.map(LeadershipChange::timestamp), newest.map(LeadershipChange::reason).orElse(""),
@@ -251,8 +255,9 @@ public final class ControllerView implements StatusSource, LeaderControl {
         WorkloadKind kind = Stream.of(WorkloadKind.values()).filter(one -> one.type().equals(workload.kind().type()))
                 .findFirst()
                 .orElseThrow();
-        return WorkloadDetails.of(workload,
-                controller.workloads().queries().inspect(new WorkloadKey(kind, workload.namespace(), workload.name())),
+        WorkloadKey key = new WorkloadKey(kind, workload.namespace(), workload.name());
+        WorkloadInspection seen = controller.workloads().queries().inspect(key);
+        return WorkloadDetails.of(workload, clusterHealthy() ? controller.workloads().queries().withOutput(seen) : seen,
                 config.cluster().name(), events::about,
                 clusterTrouble.get().or(controller::unreachable)
                         .or(() -> activeCluster().filter(active -> !active.equals(config.cluster().name()))
@@ -266,7 +271,11 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     @Override
     public ControllersView controllers() {
-        return ControllersView.of(this, standbys.get());
+        List<ControllersView.Controller> known = standbys.get();
+        if (servers.isPresent() && clusterTrouble.get().isPresent()) {
+            known = known.stream().map(other -> new ControllersView.Controller(other.id(), "unknown", false, "")).toList();
+        }
+        return ControllersView.of(this, known);
     }
 
     private List<WorkloadStatusView> views(List<WorkloadReport> some) {
@@ -330,6 +339,12 @@ public final class ControllerView implements StatusSource, LeaderControl {
     @Override
     public CompletionStage<Boolean> stepDown(Optional<String> successor) {
         boolean leads = controller.ownership().isPresent();
+        List<String> candidates = controllers().controllers().stream()
+                .filter(other -> other.self() || other.role().equals("standby")).map(ControllersView.Controller::id).toList();
+        if (leads && servers.isPresent() && successor.isPresent() && !candidates.contains(successor.get())) {
+            return CompletableFuture.failedFuture(new RefusedException(
+                    successor.get() + " is no running standby; expected one of " + String.join(", ", candidates)));
+        }
         return controller.handOver(successor).thenApply(_ -> leads);
     }
 

@@ -16,10 +16,12 @@ import dev.highlander.app.controller.config.StartHold;
 import dev.highlander.app.controller.config.WorkloadSupply;
 import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.app.controller.console.ControllerOrders;
+import dev.highlander.app.controller.console.StoredSignOuts;
 import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.app.controller.notify.Notifications;
 import dev.highlander.app.controller.shards.ShardWatch;
 import dev.highlander.console.Console;
+import dev.highlander.console.ConsoleSettings;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.EventView;
 import dev.highlander.ownership.time.TimeSource;
@@ -47,6 +49,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
@@ -54,6 +57,8 @@ import picocli.CommandLine.ExitCode;
 /** A running singleton controller, with its console and its watch of the cluster's events. */
 public final class RunningController implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RunningController.class);
+    private static final Duration SIGN_OUT_PERIOD = Duration.ofSeconds(2);
+    private static final Duration DRAIN_PERIOD = Duration.ofSeconds(2);
 
     private final String id;
     private final Closing closing;
@@ -67,6 +72,8 @@ public final class RunningController implements AutoCloseable {
     private final Notifications notifications;
     private final ServerProblems problems;
     private final WorkloadSupply supply;
+    /** Null unless it runs on one of several servers. */
+    private volatile @Nullable ServerStandbys serverStandbys;
     private volatile Optional<MismatchWatch> mismatches = Optional.empty();
     private volatile ReloadSocket.Handler reloads = _ -> ReloadSocket.Response.failure(ExitCode.USAGE,
             "up has read its configuration from a pipe, which cannot be reloaded; start it with a file");
@@ -167,8 +174,13 @@ public final class RunningController implements AutoCloseable {
                 new ShardWatch(place.client(), config.namespace(), clock, () -> changed.get().run()));
         ControllerView view = new ControllerView(config, controller, recent, shards, place.trouble(), clock);
         view.whyNotLead(supply::whyNotLead);
+        ConsoleSettings settings = ConsoleEntrance.settings(config, new StoredSignOuts(place.client(),
+                config.namespace(), config.tenant(), place.singleServer() ? Optional::empty : place.trouble()), clock);
+        if (settings.access().isGuarded()) {
+            closing.add("sign-outs", Periodic.startNow("sign-outs", SIGN_OUT_PERIOD, time, settings.access()::sync));
+        }
         Console console = closing.add("console",
-                console(config, view, new ControllerOrders(controller.workloads()), metrics, clock));
+                console(config, settings, view, new ControllerOrders(controller.workloads()), metrics, clock));
         changed.set(console::changed);
         closing.add("unserved-resources", Periodic.start("unserved-resources", UnservedResources.PERIOD, time,
                 new UnservedResources(place.client(), config.tenant(), config.namespace(),
@@ -204,10 +216,10 @@ public final class RunningController implements AutoCloseable {
         };
     }
 
-    private static Console console(HighlanderConfig config, ControllerView view, ControllerOrders orders,
+    private static Console console(HighlanderConfig config, ConsoleSettings settings, ControllerView view, ControllerOrders orders,
             HighlanderMetrics metrics, InstantSource clock) {
         try {
-            return Console.start(ConsoleEntrance.settings(config, clock), view, view, orders, metrics, clock);
+            return Console.start(settings, view, view, orders, metrics, clock);
         } catch (IOException e) {
             throw new UserError(e.getMessage() + "; choose another port with --port"
                     + (config.metrics().port().isPresent() ? ", or with HIGHLANDER_METRICS_PORT" : ""));
@@ -267,7 +279,8 @@ public final class RunningController implements AutoCloseable {
             mismatches = Optional.of(peers);
             PeerControllers standbys = afterHandOver.add("standbys",
                     new PeerControllers(client, config.tenant(), config.id(), peers::registered));
-            view.standbys(standbys::list);
+            ServerStandbys servers = serverStandbys;
+            view.standbys(servers == null ? standbys::list : () -> servers.list(peers.registered()));
             controller.trackControllers(standbys::pods);
             closing.add("controller-spread", Periodic.start("controller-spread", ControllerSpread.PERIOD, time,
                     new ControllerSpread(client, config.id(), standbys::pods,
@@ -317,12 +330,18 @@ public final class RunningController implements AutoCloseable {
 
     /**
      * Ties the controller to the server of its {@code up}: it shows and notifies that server's problems, and is a witness
-     * if the server has peers. Call it once.
+     * if the server has peers. Call it once, before {@link #follow}.
      */
     public void runOn(LocalServer server, TimeSource time) {
         if (server.control().isPresent()) {
             notifications.nameServer(server.name());
             view.servers(server.control().get());
+            closing.add("drains", Periodic.start("drains", DRAIN_PERIOD, time, () -> {
+                // Only a controller that has synced knows which workloads are paused.
+                if (controller.ownership().isPresent() && controller.workloads().queries().synced()) {
+                    server.control().get().continueDrains();
+                }
+            }));
         }
         problems.include(server.problems());
         if (server.sharedStore().isEmpty()) {
@@ -330,6 +349,9 @@ public final class RunningController implements AutoCloseable {
         }
         LocalServer.SharedStore shared = server.sharedStore().get();
         if (server.control().isPresent()) {
+            ServerStandbys standbys = afterHandOver.add("server-standbys", new ServerStandbys(client, id, server.name()));
+            serverStandbys = standbys;
+            closing.add("controller-id", Periodic.start("controller-id", Duration.ofSeconds(1), time, standbys::announce));
             notifications.watchDatabase(shared.outage());
             view.clockProblem(shared.clockSkew());
             problems.include(ServerProblem.CLOCK_SKEW, shared.clockSkew());

@@ -2,6 +2,7 @@ package dev.highlander.app.doctor;
 
 import dev.highlander.app.cli.Closing;
 import dev.highlander.app.cli.ConfigOptions;
+import dev.highlander.app.cli.Configuration;
 import dev.highlander.app.cli.HomeDirectory;
 import dev.highlander.app.cli.KubectlPlugin;
 import dev.highlander.app.cli.UserError;
@@ -10,6 +11,7 @@ import dev.highlander.app.cli.data.RunningUp;
 import dev.highlander.app.connect.Clusters;
 import dev.highlander.app.connect.stores.OwnershipStores;
 import dev.highlander.app.connect.stores.StorageOptions;
+import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.time.SystemTime;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -114,6 +117,7 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("config", () -> Finding.orOk(loaded.warnings().stream()
                 .map(warning -> Finding.warn(warning.toString(), "change or remove that setting")).toList(),
                 loaded.file().map(Path::toString).orElse("no file") + ", tenant " + config.tenant()));
+        checkUsers(config, report);
         try (Closing closing = new Closing()) {
             SystemTime time = closing.add("time", new SystemTime("doctor-timer"));
             Optional<KubernetesClient> client = checkCluster(config, report, closing);
@@ -159,6 +163,19 @@ public final class DoctorCommand implements Callable<Integer> {
         Optional<Path> followed = RunningUp.in(directory).flatMap(RunningUp::configFile);
         if (followed.isPresent()) {
             report.run("config", new AcceptedConfigCheck(directory, followed.get()));
+            try {
+                checkUsers(Configuration.load(followed.get(), Map.of()).config(), report);
+            } catch (UserError _) {
+                report.add("users", Finding.skip("the config file cannot be loaded", "run `highlander validate` on it"));
+            }
+        }
+    }
+
+    private static void checkUsers(HighlanderConfig config, Report report) throws InterruptedException {
+        if (config.console().users().isPresent()) {
+            List<Finding> problems = ConsoleEntrance.usersFileProblems(config).stream()
+                    .map(problem -> Finding.warn(problem, "correct the file; that needs no restart")).toList();
+            report.run("users", () -> Finding.orOk(problems, "each line of the users file is valid"));
         }
     }
 

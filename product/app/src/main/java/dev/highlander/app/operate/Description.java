@@ -171,7 +171,7 @@ final class Description {
     }
 
     private void lastExit(JsonNode exit) {
-        field("Last exit", "code " + text(exit, "exitCode") + " of pod " + text(exit, "pod") + " at "
+        field("Last exit", (exit.path("exitCode").asInt() < 0 ? "no code" : "code " + text(exit, "exitCode")) + " of pod " + text(exit, "pod") + " at "
                 + time(exit, "at", "an unknown time")
                 + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
         JsonNode log = exit.path("log");

@@ -55,7 +55,7 @@ record NamespaceView(KubernetesClient client, NamespaceSurvey survey, WorkloadCo
                 .findFirst().orElseThrow(() -> new RefusedException(workload.fullName() + " has just been deleted")));
         List<Event> events = client.v1().events().inNamespace(survey.namespace()).list().getItems();
         boolean lacksLease = workload.guard().isPresent() && !survey.readsLeases();
-        WorkloadDetail detail = WorkloadDetails.of(workload, seen, survey.cluster(),
+        WorkloadDetail detail = WorkloadDetails.of(workload, observer.queries().withOutput(seen), survey.cluster(),
                 objects -> RecentEvents.about(events, objects, clock),
                 lacksLease ? Optional.of("you may not list this namespace's Leases") : Optional.empty());
         return new WorkloadDetail(detail.cause(), detail.guarded() || workload.guard().isPresent(), detail.conditions(),

@@ -3,40 +3,23 @@ package dev.highlander.console.access;
 import dev.highlander.console.internal.Caller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A file with one token on each line, so that two can be valid during a rotation. Lines that begin with {@code #} are
- * ignored.
- *
- * <p>The file is reloaded when it changes. If it becomes unreadable, the previous tokens stay valid; if it is empty,
- * none is. Only the tokens' digests are kept in memory. Thread-safe.
+ * A file with one token on each line, so that two can be valid during a rotation. Only the tokens' digests are kept in
+ * memory. Thread-safe.
  */
 public final class TokenFile {
     /** The minimum length of a token; a shorter one could be guessed. */
     static final int MIN_LENGTH = 16;
 
-    private static final Logger log = LoggerFactory.getLogger(TokenFile.class);
+    private final CredentialFile lines;
 
-    private final Caller caller;
-    private final Path file;
-    // Guarded by this.
-    private List<Credential> credentials;
-    private @Nullable FileStamp read;
-
-    private TokenFile(Caller caller, Path file, List<Credential> credentials, FileStamp read) {
-        this.caller = caller;
-        this.file = file;
-        this.credentials = credentials;
-        this.read = read;
+    private TokenFile(CredentialFile lines) {
+        this.lines = lines;
     }
 
     /**
@@ -52,64 +35,35 @@ public final class TokenFile {
     /** The same, with the name that is recorded as the author of its tokens' orders. */
     public static TokenFile open(Role role, Path file, String author) throws IOException {
         Caller caller = new Caller(author, role, List.of());
-        FileStamp stamp;
-        List<Credential> credentials;
+        CredentialFile lines;
         try {
-            stamp = FileStamp.of(file);
-            credentials = read(file, caller);
-        } catch (TooShortException e) {
-            throw e;
+            lines = new CredentialFile(file, (token, number) -> parse(token, caller, file, number));
         } catch (IOException e) {
             throw new IOException("`" + file + "` cannot be read as a file of tokens: " + e, e);
         }
-        if (credentials.isEmpty()) {
+        if (!lines.content().problems().isEmpty()) {
+            throw new IOException("in `" + file + "`, " + lines.content().problems().getFirst());
+        }
+        if (lines.content().credentials().isEmpty()) {
             throw new IOException("`" + file + "` has no token; make one with: openssl rand -hex 32 > " + file);
         }
-        return new TokenFile(caller, file, credentials, stamp);
+        return new TokenFile(lines);
     }
 
-    /** The currently valid tokens. */
-    synchronized List<Credential> credentials() {
-        try {
-            FileStamp now = FileStamp.of(file);
-            if (!now.equals(read)) {
-                read = now;
-                credentials = read(file, caller);
-                log.info("event=tokens-read role={} file=\"{}\" tokens={}", caller.role(), file, credentials.size());
-            }
-        } catch (IOException e) {
-            if (read != null) {
-                log.warn("event=tokens-not-read role={} file=\"{}\"; keeping the previous tokens", caller.role(), file,
-                        e);
-                read = null;
-            }
-        }
-        return credentials;
+    CredentialFile lines() {
+        return lines;
     }
 
-    private static List<Credential> read(Path file, Caller caller) throws IOException {
-        List<String> lines = Files.readString(file).lines().map(String::strip).toList();
-        List<Credential> credentials = new ArrayList<>();
-        for (int number = 1; number <= lines.size(); number++) {
-            String token = lines.get(number - 1);
-            if (token.isEmpty() || token.startsWith("#")) {
-                continue;
-            }
-            if (token.length() < MIN_LENGTH) {
-                throw new TooShortException("`" + file + "` has a token of less than " + MIN_LENGTH
-                        + " characters, which can be guessed; make one with: openssl rand -hex 32 > " + file);
-            }
-            credentials.add(new Credential(token, caller, file, number));
+    private static Credential parse(String token, Caller caller, Path file, int line) {
+        if (token.length() < MIN_LENGTH) {
+            throw new IllegalArgumentException("it has a token of less than " + MIN_LENGTH
+                    + " characters, which can be guessed; make one with: openssl rand -hex 32");
         }
-        return List.copyOf(credentials);
-    }
-
-    private static final class TooShortException extends IOException {
-        private static final long serialVersionUID = 1;
-
-        TooShortException(String message) {
-            super(message);
+        // Each malformed byte is read as this character, so a binary file would give a token that can be guessed.
+        if (token.contains("\uFFFD")) {
+            throw new IllegalArgumentException("it is not UTF-8; make a token with: openssl rand -hex 32");
         }
+        return new Credential(token, caller, file, line);
     }
 
     /** Digests have a fixed length, so comparing them does not reveal a token's length. */

@@ -2,84 +2,42 @@ package dev.highlander.console.access;
 
 import dev.highlander.console.internal.Caller;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The file of {@code console.usersFile}, with {@code NAME ROLE TOKEN [JOB...]} on each line. Lines that begin with
- * {@code #} are ignored.
- *
- * <p>The file is reloaded when it changes. If it becomes unreadable, the previous users stay. An invalid line grants
- * nothing, and is reported without its text, any word of which may be a token. Thread-safe.
- */
-final class UsersFile {
-    private static final Logger log = LoggerFactory.getLogger(UsersFile.class);
+/** The file of {@code console.usersFile}, with {@code NAME ROLE TOKEN [JOB...]} on each line. */
+public final class UsersFile {
     private static final Pattern SPACE = Pattern.compile("[ \\t]+");
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][-\\p{L}\\p{N}._@+]{0,63}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{" + TokenFile.MIN_LENGTH + ",}");
     private static final Pattern JOB = Pattern.compile("[a-z0-9][-a-z0-9]*/(\\*|[a-z0-9][-a-z0-9.]*)");
-    private static final String BYTE_ORDER_MARK = "\uFEFF";
-
-    private final Path file;
-    // Guarded by this.
-    private List<Credential> credentials;
-    /** Null while the file is unreadable. */
-    private @Nullable FileStamp read;
+    
+    private UsersFile() {}
 
     /** Throws an {@link IOException} that says what to do, if the file cannot be read. */
-    UsersFile(Path file) throws IOException {
-        this.file = file;
+    static CredentialFile open(Path file) throws IOException {
         try {
-            this.read = FileStamp.of(file);
-            this.credentials = read(file);
+            return new CredentialFile(file, (line, number) -> parse(List.of(SPACE.split(line, -1)), file, number));
         } catch (IOException e) {
-            throw new IOException("`" + file + "` cannot be read; expected a file with NAME ROLE TOKEN on each line: "
-                    + e, e);
+            throw new IOException(
+                    "`" + file + "` cannot be read; expected a file with NAME ROLE TOKEN on each line: " + e, e);
         }
     }
 
-    /** The valid lines, in their order. */
-    synchronized List<Credential> credentials() {
+    /** Why the file cannot be read, or which of its lines grant nothing. Each problem names the file, and quotes none of it. */
+    public static List<String> problems(Path file) {
+        CredentialFile.Content content;
         try {
-            FileStamp now = FileStamp.of(file);
-            if (!now.equals(read)) {
-                credentials = read(file);
-                read = now;
-                log.info("event=users-read file=\"{}\" users={}", file, credentials.size());
-            }
+            content = open(file).content();
         } catch (IOException e) {
-            if (read != null) {
-                log.warn("event=users-not-read file=\"{}\"; keeping the previous users", file, e);
-                read = null;
-            }
+            return List.of(String.valueOf(e.getMessage()));
         }
-        return credentials;
-    }
-
-    private static List<Credential> read(Path file) throws IOException {
-        // Unlike Files.readString, this lets a malformed byte spoil only its own line.
-        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        List<String> lines = text.replaceFirst("^" + BYTE_ORDER_MARK, "").lines().map(String::strip).toList();
-        List<Credential> valid = new ArrayList<>();
-        for (int number = 1; number <= lines.size(); number++) {
-            String line = lines.get(number - 1);
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
-            }
-            try {
-                valid.add(parse(List.of(SPACE.split(line, -1)), file, number));
-            } catch (IllegalArgumentException e) {
-                log.warn("event=user-ignored file=\"{}\" line={} problem=\"{}\"", file, number, e.getMessage());
-            }
-        }
-        return List.copyOf(valid);
+        List<String> problems = new ArrayList<>();
+        content.problems().forEach(problem -> problems.add("in `" + file + "`, " + problem));
+        problems.addAll(Credentials.merge(content.credentials()).repetitions());
+        return problems;
     }
 
     private static Credential parse(List<String> words, Path file, int line) {

@@ -32,6 +32,7 @@ public enum Route {
     /** It takes any name, in order to explain an invalid one. */
     WORKLOAD(Kind.QUERY, "/api/workloads/.*"),
     TIMELINE(Kind.QUERY, "/api/timeline/NAME"),
+    COPIES(Kind.QUERY, "/api/copies/NAME"),
     ROLLOUT(Kind.QUERY, "/api/rollout/NAME"),
     OUTAGE(Kind.QUERY, "/api/expected-outage/NAME"),
     NODE_LOSS(Kind.QUERY, "/api/node-loss"),

@@ -22,8 +22,9 @@ import java.util.stream.Gatherers;
  *
  * @param since selects, with {@code until}, the runs that were active at any time in between
  * @param results in lower case; empty for all
+ * @param filter in lower case: a part of a job's name, or the start of a run's name
  */
-record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
+record RunSearch(Instant since, Instant until, Set<String> results, String filter, int limit) {
     static final String PATH = "/api/runs";
     static final List<String> RESULTS = List.of("succeeded", "failed", "timedout", "interrupted", "stopped", "running",
             "waiting");
@@ -52,6 +53,11 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
             results.addAll(FAILURES);
         }
         return RESULTS.containsAll(results) ? Optional.of(results) : Optional.empty();
+    }
+
+    /** Whether a job or one of its runs can match a filter. A run's name is its job's, a hyphen and a suffix. */
+    static boolean mayMatch(WorkloadControl.Name job, String filter) {
+        return NameFilter.matches(job.namespace(), job.name(), filter) || filter.startsWith(job.name() + "-");
     }
 
     Found search(List<WorkloadControl.Name> jobs, WorkloadControl control) {
@@ -87,7 +93,7 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
         for (Object each : history.runs) {
             ObjectNode run = (ObjectNode) ConsoleJson.tree(each);
             Instant start = time(run, "startedAt");
-            if (start.isAfter(until) || time(run, "finishedAt").isBefore(since)) {
+            if (start.isAfter(until) || time(run, "finishedAt").isBefore(since) || !matches(history.job, run)) {
                 continue;
             }
             String result = run.path("result").asText();
@@ -100,6 +106,10 @@ record RunSearch(Instant since, Instant until, Set<String> results, int limit) {
                 newest.remove();
             }
         }
+    }
+
+    private boolean matches(WorkloadControl.Name job, JsonNode run) {
+        return NameFilter.matches(job.namespace(), job.name(), filter) || run.path("name").asText().startsWith(filter);
     }
 
     private boolean selects(String result) {

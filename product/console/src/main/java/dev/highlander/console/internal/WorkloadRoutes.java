@@ -54,6 +54,7 @@ public final class WorkloadRoutes {
     private static final Pattern ARCHIVE = Pattern.compile("/api/archived-logs/" + NAME);
     private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
+    private static final Pattern COPIES = Pattern.compile("/api/copies/" + NAME);
     private static final Pattern ROLLOUT = Pattern.compile("/api/rollout/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
 
@@ -95,6 +96,23 @@ public final class WorkloadRoutes {
         ConsoleJson.tree(source.detail(workload)).properties()
                 .forEach(field -> document.put(field.getKey(), field.getValue()));
         return document;
+    }
+
+    /** The status of each copy of a process, with its {@code cause}; an empty list for any other workload. */
+    public BufferedResponse copies(String path, QueryParameters query) {
+        return show(path, () -> {
+            List<Map<String, Object>> copies = new ArrayList<>();
+            for (WorkloadControl.Name name : findTarget(COPIES, path, query).copies()) {
+                for (WorkloadStatusView copy : source.workloads(name.name())) {
+                    if (copy.fullName().equals(name)) {
+                        Map<String, Object> document = StatusDocuments.workload(copy);
+                        document.put("cause", source.detail(copy).cause());
+                        copies.add(document);
+                    }
+                }
+            }
+            return BufferedResponse.success(copies);
+        });
     }
 
     /** A workload's timeline as an SVG image. */
@@ -149,7 +167,7 @@ public final class WorkloadRoutes {
                 RunSearch.MAX_LIMIT);
         return new RunSearch(query.time("since").orElse(Instant.MIN),
                 query.time("until").orElse(Instant.MAX),
-                results, limit).search(searchedJobs(query), control);
+                results, query.raw("filter").toLowerCase(Locale.ROOT), limit).search(searchedJobs(query), control);
     }
 
     /** The workload with the query's {@code name}, or else the declared cron jobs that match its {@code namespace} and {@code filter}. */
@@ -164,7 +182,7 @@ public final class WorkloadRoutes {
         return source.workloads().stream()
                 .filter(job -> job.kind() == WorkloadStatusView.Kind.CRON_JOB && !job.details().containsKey("injected"))
                 .filter(job -> namespace.isEmpty() || namespace.get().equals(job.namespace()))
-                .filter(job -> (job.namespace() + "/" + job.name()).contains(filter))
+                .filter(job -> RunSearch.mayMatch(job.fullName(), filter))
                 .map(WorkloadStatusView::fullName).toList();
     }
 

@@ -25,6 +25,15 @@ public record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
         return workload.healthy();
     }
 
+    public boolean suspended() {
+        return workload.phase().equals("Suspended");
+    }
+
+    /** A suspended workload is in its desired state too, but the overview counts it apart. */
+    public boolean healthyAndWanted() {
+        return healthy() && !suspended();
+    }
+
     /** Whether it is a process that is not healthy yet, but has only just begun to start, and without an error. */
     public boolean starting(Instant now) {
         return workload.kind() == WorkloadStatusView.Kind.PROCESS && !healthy() && workload.lastError().isEmpty()

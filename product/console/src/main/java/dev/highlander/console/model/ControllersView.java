@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The controllers of a tenant, as one of them sees them.
  *
- * @param leader empty if nobody is known to lead
+ * @param leader empty if nobody is known to lead, in which case the epoch is 0
  * @param controllers the leader first, then by id
  * @param clusters this one, and the active one if that is another
  * @param raft empty unless the lease store is Raft
@@ -24,7 +24,7 @@ public record ControllersView(String leader, long epoch, List<Controller> contro
     /**
      * A controller.
      *
-     * @param role {@code leader} or {@code standby}
+     * @param role {@code leader} or {@code standby}; on a server also {@code stopped}, {@code unreachable} or {@code unknown}
      * @param self whether it is the one that serves the request
      * @param note a human-readable remark; may be empty
      */
@@ -59,6 +59,6 @@ public record ControllersView(String leader, long epoch, List<Controller> contro
         if (!active.equals(own.clusterName())) {
             clusters.add(new Cluster(active, true, false, Optional.empty()));
         }
-        return new ControllersView(leader, own.leadership().epoch(), all, clusters, source.raft());
+        return new ControllersView(leader, leader.isEmpty() ? 0 : own.leadership().epoch(), all, clusters, source.raft());
     }
 }

@@ -11,6 +11,9 @@ public interface ServerControl {
     /** Starts nothing more on a server, and moves the workers that another server can run. Returns a message for the user, without waiting. */
     String drain(String name);
 
+    /** Moves the workers that a drain could not move before, and now can. Call it every few seconds. */
+    default void continueDrains() {}
+
     /** Lets a drained server start programs again. Returns a message for the user. */
     String resume(String name);
 

@@ -1,6 +1,6 @@
 // Buttons that change something. Each asks for confirmation, sends one POST and reports the result.
 
-import { $, api, refresh, session, toast } from './link.js';
+import { $, api, refresh, session, setText, toast } from './link.js';
 import { h, kindOf, layout } from './view.js';
 
 const ACTION_TIMEOUT = 60000;
@@ -40,7 +40,18 @@ export function workloadActions(w, offersPause = true) {
     pause);
 }
 
-/** The same behind one button, for a row of a list. Only a guarded workload has a failover to hold there. */
+/** The orders that reach all copies of a process, which is named by w. */
+export function copiesActions(w, copies) {
+  const act = (action, label, effect, signal) => button({ label, title: `${label} ${copies.length} copies of ${describe(w)}`, effect, signal, path: workloadPath(w, action) });
+  const stopped = copies.filter((copy) => copy.phase === 'Suspended').length;
+  return h('span', { class: 'acts' },
+    stopped === 0 ? act('restart', 'Restart all', 'The program of each copy is stopped, and then started again.') : '',
+    copies.every((copy) => copy.details.pid) ? act('signal', 'Signal all', 'The command of each copy gets the signal once. One that does not handle it exits.', 'HUP') : '',
+    stopped < copies.length ? act('suspend', 'Stop all', 'They are suspended: their programs stop until you start them again.') : '',
+    stopped > 0 ? act('resume', 'Start all', 'Those that are stopped start again.') : '');
+}
+
+/** A workload's actions behind one button, for a row of a list. Only a guarded workload has a failover to hold there. */
 export function workloadMenu(w) {
   return h('details', { class: 'menu' }, h('summary', { class: 'act', 'aria-label': `Actions for ${describe(w)}` }, 'Actions'), workloadActions(w, Boolean(w.details.guarded || w.details.injected)));
 }
@@ -72,13 +83,14 @@ export function switchover(w, pod) {
     path: workloadPath(w, 'switchover', pod ? { to: pod } : {}) });
 }
 
-/** Drains or resumes a server, and removes one that is down. */
-export function serverActions({ name, state, drainRequested }) {
+/** Drains or resumes a server, and removes one that is down. isLast: whether no other server is ready. */
+export function serverActions({ name, state, drainRequested }, isLast) {
   const act = (order, label, effect) => button({ label, title: `${label} server ${name}`, effect, path: `/api/servers/${encodeURIComponent(name)}/${order}` });
   const down = state === 'Stopped' || state === 'Unreachable';
   return h('span', { class: 'acts' },
     drainRequested ? act('resume', 'Resume', 'It may start programs again. Those that have moved stay where they are.')
-      : act('drain', 'Drain', 'It starts no program until you resume it. Its runs may finish, and its workers move if another server may run them.'),
+      : act('drain', 'Drain', isLast ? 'Warning: no other server is ready, so no run starts anywhere until you resume a server. Active runs may finish, and workers keep running.'
+        : 'It starts no program until you resume it. Its runs may finish, and each worker moves as soon as another server may run it.'),
     down ? act('remove?confirmOff=true', 'Remove', 'First make sure that it is off. Its programs start on other servers, so if it is only cut off from the network, those without failover run twice at once.') : '');
 }
 
@@ -95,8 +107,9 @@ let pending = null;
 /** The dialog opens with the focus on Cancel; Escape cancels too. */
 function ask(target) {
   pending = { ...target.dataset };
-  $('confirm-title').textContent = `${pending.title}?`;
-  $('confirm-effect').textContent = pending.effect;
+  setText('confirm-title', `${pending.title}?`);
+  setText('confirm-effect', pending.effect);
+  setText('confirm-said', '');
   $('confirm-yes').textContent = target.textContent;
   const field = (label, attributes) => h('label', {}, label, h('input', { ...attributes, autocomplete: 'off', spellcheck: 'false' }));
   $('confirm-fields').replaceChildren(...(pending.signal ? [field('Signal', { name: 'name', value: pending.signal, required: '' })]
@@ -110,21 +123,32 @@ function changedParameters() {
     .map((input) => `&${new URLSearchParams({ [input.name]: input.value })}`).join('');
 }
 
-async function perform({ post, title }) {
-  toast(`${title}…`, false);
+async function perform() {
+  const action = pending;
+  const { title } = action;
+  const post = action.post + changedParameters();
+  $('confirm').close();
+  toast(`${title}: waiting for a response…`, false, true);
   try {
     const intent = new URL(post, location.href).pathname.split('/').pop();
     const result = await api(post, { method: 'POST', headers: { 'X-Highlander-Intent': intent } }, ACTION_TIMEOUT);
     toast(result.message ?? `${result.steppedDown} has stepped down.`, false);
   } catch (error) {
     toast(error.status === 0 ? `${title}: no response. Check the state before you try again.` : `${title} failed: ${error.message}`, true);
+    // A refused order has had no effect, so its dialog comes back with what was typed.
+    if ([400, 409].includes(error.status) && pending === action && $('confirm-fields').childElementCount) {
+      setText('confirm-said', error.message);
+      $('confirm').showModal();
+    }
   }
   refresh();
 }
 
-$('confirm-yes').addEventListener('click', () => {
-  $('confirm').close();
-  perform({ ...pending, post: pending.post + changedParameters() });
+$('confirm-yes').addEventListener('click', perform);
+$('confirm-fields').addEventListener('keydown', (event) => {
+  if (event.key !== 'Enter' || event.isComposing) return;
+  event.preventDefault(); // or the key would press the button that gets the focus back
+  perform();
 });
 $('confirm-no').addEventListener('click', () => $('confirm').close());
 $('main').addEventListener('click', (event) => {

@@ -1,10 +1,10 @@
 // The runs of all cron jobs. The filters are kept in the address, and applied by the controller.
 
-import { $, api, now, open, refresh } from './link.js';
+import { $, api, now, open, refresh, setAddress, showTopOf } from './link.js';
 import { children } from './morph.js';
 import { authorColumn, runBadge, runDuration, runParameters, runStart, serverColumn } from './runs.js';
 import { pager, table } from './table.js';
-import { fullName, h, trouble, workloadAddress } from './view.js';
+import { fullName, h, trouble, withLocalTimes, workloadAddress } from './view.js';
 
 const PAGE_SIZE = 50;
 const DEFAULT_HOURS = 24;
@@ -27,11 +27,12 @@ const COLUMNS = [
   { title: 'Started', cell: (run) => [runStart(run), run.scheduledAt ? '' : ' manually'] },
   { title: 'Duration', style: 'num', cell: runDuration },
   { title: 'Attempts', style: 'num', cell: (run) => String(run.attemptCount ?? 0) },
-  { title: 'Cause', style: 'full', cell: (run) => run.message }];
+  { title: 'Cause', style: 'full', cell: (run) => withLocalTimes(run.message ?? '') }];
 
 const query = new URLSearchParams(location.search);
-let page = 1;
+let page = parseInt(query.get('page'), 10) || 1;
 let last = null;
+query.delete('page'); // the rest are the filters
 
 async function load() {
   const filters = String(query);
@@ -76,14 +77,18 @@ function draw(found) {
 function filterBy(name, value) {
   if (value) query.set(name, value);
   else query.delete(name);
-  history.replaceState(null, '', String(query) ? `?${query}` : location.pathname);
+  setAddress({ [name]: value, page: '' });
   page = 1;
   refresh();
 }
 
 // A mistyped address would otherwise leave no page from which to correct it.
-if (!Object.hasOwn(GROUPS, query.get('result'))) query.delete('result');
-if (![...$('hours').options].some((option) => option.value === query.get('hours'))) query.delete('hours');
+function ignore(name) {
+  query.delete(name);
+  setAddress({ [name]: '' });
+}
+if (!Object.hasOwn(GROUPS, query.get('result'))) ignore('result');
+if (![...$('hours').options].some((option) => option.value === query.get('hours'))) ignore('hours');
 
 let typing = 0;
 for (const name of ['hours', 'filter']) $(name).value = query.get(name) ?? '';
@@ -100,6 +105,8 @@ $('runs').addEventListener('click', (event) => {
   const chosen = event.target.closest('button')?.dataset.page;
   if (!chosen) return;
   page = Number(chosen);
+  setAddress({ page: page > 1 && page });
+  showTopOf($('runs'));
   refresh();
 });
 open({ load, draw });

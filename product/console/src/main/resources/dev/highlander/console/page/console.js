@@ -1,12 +1,12 @@
 // The overview. Its filters, sort order and page are kept in the address, and applied by the controller.
 
 import { workloadMenu } from './actions.js';
-import { healthCard } from './health.js';
-import { $, api, now, open, refresh, session, setText, toast } from './link.js';
+import { healthCard, unhealthyOf } from './health.js';
+import { $, api, now, open, refresh, session, setAddress, setText, showTopOf, toast } from './link.js';
 import { children } from './morph.js';
 import { followRuns, recentRuns } from './runs.js';
 import { pager, table } from './table.js';
-import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, layout, podState, sinceText, verdict, withCode, workloadAddress, workloadState } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, layout, podState, sinceText, verdict, withCode, withLocalTimes, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -15,7 +15,7 @@ const NO_FILTER = Object.fromEntries(['filter', ...MENUS].map((name) => [name, '
 
 /** A column with `applies` is shown only if it applies to a row of the page. */
 const WORKLOAD_COLUMNS = [
-  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w), suspendedBy(w)] },
+  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w), suspendedBy(w), copiesLink(w)] },
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Schedule', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? schedule(w.details) : '') },
@@ -33,6 +33,8 @@ const POD_COLUMNS = [
 const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== w.phase ? h('span', { class: 'note' }, w.details.reason) : '');
 const suspendedBy = ({ details: d }) => (d.suspendedBy ? h('span', { class: 'note author' }, `suspended by ${d.suspendedBy}`) : '');
 
+const copiesLink = (w) => (w.details.copyOf ? h('a', { class: 'note', href: workloadAddress({ ...w, name: w.details.copyOf }) }, `all copies of ${w.details.copyOf}`) : '');
+
 function schedule({ schedule: text, suspend, nextScheduleTime }) {
   if (text === '@manual') return 'on demand';
   const next = nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : '';
@@ -42,7 +44,7 @@ function schedule({ schedule: text, suspend, nextScheduleTime }) {
 /** The texts that are too long for a column. */
 function messages({ lastError, healthy, details: { verdict: risk } }) {
   const lines = [
-    lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? 'Last error: ' : '', withCode(lastError)),
+    lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? 'Last error: ' : '', withCode(lastError).map((part) => (typeof part === 'string' ? withLocalTimes(part) : part))),
     risk?.cause && h('span', { class: 'note' }, 'If its node is lost: ', causeAndRemedy(risk))].filter(Boolean);
   return lines.length ? lines : '';
 }
@@ -82,7 +84,7 @@ function draw({ counts: counted, starting, namespaces, workloads, pods, events, 
   const counts = { ...counted, starting };
   const named = query.get('filter') || query.get('namespace');
   const filtered = Object.keys(NO_FILTER).some((name) => query.get(name));
-  const unhealthy = counts.workloads - counts.healthy - starting;
+  const unhealthy = unhealthyOf(counts);
   document.title = `Workloads${unhealthy ? ` (${unhealthy} unhealthy)` : ''} · ${summary.controller.id} · Highlander`;
   children($('summary'), [healthCard(counts, summary, query, orphanedPauses)]);
   children($('namespace'), [h('option', { value: '' }, 'All namespaces'),
@@ -114,7 +116,7 @@ function remember(parameters) {
     if (value) query.set(name, value);
     else query.delete(name);
   }
-  history.replaceState(null, '', String(query) ? `?${query}` : location.pathname);
+  setAddress(parameters);
 }
 
 function change(parameters) {
@@ -128,7 +130,9 @@ for (const [id, sortName, pageName] of [['workloads', 'sort', 'page'], ['pods', 
   $(id).addEventListener('click', (event) => {
     const { sort, page } = event.target.closest('button')?.dataset ?? {};
     if (sort) change({ [sortName]: sort, [pageName]: '' });
-    if (page) change({ [pageName]: page });
+    if (!page) return;
+    change({ [pageName]: page });
+    showTopOf($(id));
   });
 }
 

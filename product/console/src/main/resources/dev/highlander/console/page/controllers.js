@@ -9,6 +9,7 @@ import { ago, badge, h, when } from './view.js';
 
 /** Milliseconds without a response after which a Raft member is shown as unreachable. */
 const UNREACHABLE = 2000;
+const ROLE_TONES = { leader: 'good', stopped: 'care', unreachable: 'bad' };
 
 const named = (name, self, what) => [h('span', { class: 'name' }, name), self ? h('span', { class: 'quiet' }, ` (this ${what})`) : ''];
 
@@ -35,7 +36,7 @@ function controllerTable(controllers, self, raft) {
   const unreachable = (c) => c.role === 'standby' && raft?.members.some((m) => m.id === c.id && m.silent > UNREACHABLE);
   return table([
     { title: 'ID', cell: (c) => [named(c.id, c.self, 'controller'), c.note ? h('span', { class: 'note' }, c.note) : ''] },
-    { title: 'Role', style: 'badge', cell: (c) => (unreachable(c) ? badge('bad', 'unreachable') : badge(c.role === 'leader' ? 'good' : '', c.role)) },
+    { title: 'Role', style: 'badge', cell: (c) => (unreachable(c) ? badge('bad', 'unreachable') : badge(ROLE_TONES[c.role] ?? '', c.role)) },
     { title: 'Actions', style: 'end', cell: (c) => h('span', { class: 'acts' }, self.isLeader && c.role === 'standby' && !unreachable(c) ? stepDown(self.id, c.id) : '') }],
   controllers, { caption: 'Controllers, the leader first', empty: 'No controller is known.', key: (c) => c.id });
 }

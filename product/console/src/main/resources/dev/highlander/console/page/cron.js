@@ -1,11 +1,11 @@
 // The panel of a cron job's page: its schedule, a chart of durations, and its runs. An opened run shows its attempts and their output.
 
 import { stopRun } from './actions.js';
-import { $, ages, now, request } from './link.js';
+import { $, addressed, ages, now, request, setAddress } from './link.js';
 import { children } from './morph.js';
 import { authorColumn, followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone, serverColumn } from './runs.js';
 import { pager, table } from './table.js';
-import { duration, fact, h, isHostProgram, plainLog, problem, sinceText, svg, timestamp, workloadAddress } from './view.js';
+import { duration, fact, h, isHostProgram, plainLog, problem, sinceText, svg, timestamp, withLocalTimes, workloadAddress } from './view.js';
 
 const PAGE_SIZE = 10;
 const HISTORY_INTERVAL = 1000;
@@ -15,26 +15,32 @@ const OUTPUT_LINES = 500;
 const MIN_BARS = 40;
 
 let workload = null;
-let page = 1;
+let page = parseInt(addressed('page'), 10) || 1;
 /** The opened run: { name, attempt: the number that was chosen, if any, and the state of its output }. */
-let opened = null;
-/** The run that the address names, until the history has been read. */
-let linked = new URLSearchParams(location.search).get('run');
+let opened = addressed('run') ? { name: addressed('run'), attempt: parseInt(addressed('attempt'), 10) || undefined } : null;
+/** Whether the run that the address names has yet to be brought into view. */
+let arriving = Boolean(opened);
 
 /** Called after each poll of the page, with the workload's detail. */
 export function followCron(w) {
   workload = w;
   followRuns([w], HISTORY_INTERVAL);
-  if (linked && historyOf(w).runs) {
-    toggleRun(linked);
-    linked = null;
-  }
+  if (arriving && !addressed('page')) page = pageOf(opened.name);
   draw();
 }
 
-function toggleRun(name) {
-  opened = opened?.name === name ? null : { name };
-  page = Math.floor(allRuns().findIndex((run) => run.name === name) / PAGE_SIZE) + 1;
+const pageOf = (name) => Math.floor(allRuns().findIndex((run) => run.name === name) / PAGE_SIZE) + 1;
+
+/** The page of an opened run is left out of the address, because it changes with each later run. */
+function remember() {
+  setAddress({ run: opened?.name, attempt: opened?.attempt, page: page !== (opened ? pageOf(opened.name) : 1) && page });
+}
+
+/** A reload or Back restores the reader's own position instead. */
+function showOpenedRun() {
+  const target = $('cron').querySelector('#unknown-run, tr:has([aria-expanded=true])');
+  if (history.state?.scrollY) scrollTo(0, history.state.scrollY);
+  else target?.scrollIntoView({ block: 'start' });
 }
 
 /** Without a history, the Jobs that still exist. */
@@ -44,15 +50,17 @@ const allRuns = () => historyOf(workload).runs
 function draw() {
   const runs = allRuns();
   const history = historyOf(workload);
+  const run = runs.find((each) => each.name === opened?.name);
   page = Math.max(1, Math.min(page, Math.ceil(runs.length / PAGE_SIZE)));
   const name = (run) => h('span', { class: 'name' }, run.name);
   children($('cron'), [
     ...schedule(workload.cron),
     history.problem ? h('p', { class: 'empty' }, `Only existing Jobs are listed, because the history cannot be read: ${history.problem}`) : '',
+    opened && history.runs && !run ? h('p', { class: 'cause care', id: 'unknown-run' }, `The history has no run called ${opened.name}.`) : '',
     chart(runs),
     table([
       { title: 'Run', cell: (run) => [history.runs ? h('button', { class: 'pick', type: 'button', 'data-run': run.name, 'aria-expanded': String(opened?.name === run.name) }, name(run))
-        : name(run), runParameters(run), problem(run.message)] },
+        : name(run), runParameters(run), isActive(run) ? h('span', { class: 'note' }, withLocalTimes(run.message ?? '')) : problem(run.message)] },
       { title: 'Result', style: 'badge', cell: runBadge },
       { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
       { title: 'Started', cell: runStart },
@@ -65,8 +73,11 @@ function draw() {
     { caption: 'Runs, newest first', empty: 'No runs yet.', key: (run) => run.name, below: (run) => (opened?.name === run.name ? attempts(run) : '') }),
     pager({ page, pageSize: PAGE_SIZE, matches: runs.length }, 'runs')]);
   ages();
-  const run = runs.find((each) => each.name === opened?.name);
   if (run) loadOutput(run, opened);
+  if (arriving && history.runs) {
+    arriving = false;
+    requestAnimationFrame(showOpenedRun); // after the rest of the page has been drawn
+  }
 }
 
 function schedule({ schedule: text, timeZone, suspended, next, backlog }) {
@@ -139,6 +150,12 @@ $('cron').addEventListener('click', (event) => {
   if (!clicked) return;
   if (clicked.page) page = Number(clicked.page);
   if (clicked.attempt) opened = { name: opened.name, attempt: Number(clicked.attempt) };
-  if (clicked.run) toggleRun(clicked.run);
+  if (clicked.run) {
+    opened = opened?.name === clicked.run ? null : { name: clicked.run };
+    page = pageOf(clicked.run);
+  }
+  arriving = false;
+  remember();
   draw();
+  if (clicked.run) $('cron').querySelector('.below')?.scrollIntoView({ block: 'nearest' });
 });

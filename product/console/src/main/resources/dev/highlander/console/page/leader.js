@@ -4,13 +4,14 @@ import { fact, h, sinceText, svg, trouble } from './view.js';
 
 export function leaderCard({ controller: c, ready, remaining }, actions = '') {
   const problems = [c.state === 'Normal' ? '' : 'Degraded.', c.lastError].filter(Boolean).join(' ');
+  const known = c.isLeader || c.store.connected;
   return h('section', { class: `leader ${c.isLeader ? 'here' : c.leader ? 'elsewhere' : 'none'}`, 'aria-labelledby': 'leader-name' },
     h('p', { class: 'eyebrow' }, c.isLeader ? 'Leader · this controller' : c.leader ? 'Leader · this controller is a standby' : 'Leader'),
-    h('h1', { id: 'leader-name', 'aria-live': 'polite' }, c.isLeader ? c.id : c.leader || 'No leader'),
-    h('p', { class: 'leader-line' }, leaderLine(c)),
+    h('h1', { id: 'leader-name', 'aria-live': 'polite', 'data-claim': 'Unknown' }, c.isLeader ? c.id : c.leader || (c.store.connected ? 'No leader' : 'Unknown')),
+    h('p', { class: 'leader-line' }, known ? leaderLine(c) : 'This controller cannot reach the lease store.'),
     h('div', { class: 'aside' }, actions, lease(c, remaining)),
     h('dl', { class: 'facts' },
-      fact('Epoch', c.epoch ? String(c.epoch) : '–'),
+      fact('Epoch', !known ? 'unknown' : c.epoch ? String(c.epoch) : '–'),
       fact('Leader changes', String(c.transitions), { more: c.failovers ? `${c.failovers} by failover` : '' }),
       fact('Lease store', c.store.type, { bad: !c.store.connected, more: storeNote(c.store) }),
       fact('Cluster', c.cluster, { bad: !c.clusterHealthy, more: c.clusterHealthy ? '' : 'unhealthy' }),

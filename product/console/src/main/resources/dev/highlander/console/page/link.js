@@ -2,18 +2,17 @@
 // Pages poll rather than hold a stream, because a browser opens only six connections to a host: a seventh tab would hang.
 
 import { children } from './morph.js';
-import { ago, h, layout, span } from './view.js';
+import { ago, h, layout, printable, span } from './view.js';
 
 const MIN_INTERVAL = 1000;
 const MAX_INTERVAL = 5000;
 const REQUEST_TIMEOUT = 10000;
 export const $ = (id) => document.getElementById(id);
 
-/** The user's role, and whether the console requires authentication. */
-export const session = { role: 'read', guarded: false };
+/** The user's name and role, whether the console requires authentication, and whether a sign-out would end the access. */
+export const session = { name: '', role: 'read', guarded: false, canSignOut: false };
 
 let page = null;
-let signedIn = false;
 let clockOffset = 0; // the controller's clock minus ours, so that ages are right on a machine with a wrong clock
 let loadedAt = null;
 let timer = 0;
@@ -24,8 +23,9 @@ export const now = () => Date.now() + clockOffset;
 
 /** A failed request; status is 0 if there was no response. */
 export class RequestError extends Error {
-  constructor(status, message) {
+  constructor(status, message, sessionUnknown = false) {
     super(message);
+    this.sessionUnknown = sessionUnknown;
     this.status = status;
   }
 }
@@ -43,7 +43,7 @@ export async function request(path, options = {}, timeout = REQUEST_TIMEOUT) {
   if (response.ok) return { headers: response.headers, text };
   // A proxy in front of the console may send errors that are not JSON.
   const json = response.headers.get('Content-Type')?.startsWith('application/json');
-  throw new RequestError(response.status, (json && JSON.parse(text).error) || `HTTP ${response.status}`);
+  throw new RequestError(response.status, (json && JSON.parse(text).error) || `HTTP ${response.status}`, response.headers.has('X-Highlander-Session'));
 }
 
 /** The data of a response under /api. */
@@ -57,6 +57,9 @@ export function open(view) {
   $('login').addEventListener('submit', signIn);
   $('leave').addEventListener('click', signOut);
   document.addEventListener('visibilitychange', () => { if (!document.hidden && $('login').hidden) refresh(); });
+  // The browser would restore the position before the data have arrived, when the page is still short.
+  history.scrollRestoration = 'manual';
+  addEventListener('scrollend', () => history.replaceState({ scrollY }, ''));
   setInterval(ages, 1000);
   refresh();
 }
@@ -67,23 +70,27 @@ export async function refresh() {
   const mine = ++round;
   const started = performance.now();
   try {
-    if (!signedIn) Object.assign(session, await api('/api/session'));
     // One after the other, so that they reuse one connection, and behind a Service reach one controller.
+    const user = await api('/api/session');
     const summary = setClock(await api('/api/summary'));
+    if (mine !== round) return;
+    Object.assign(session, user);
+    drawFrame(summary);
     const data = await page.load();
     if (mine !== round) return;
-    signedIn = true;
+    const first = loadedAt === null;
     loadedAt = performance.now();
-    drawFrame(summary);
+    showLive();
     page.draw(data, summary);
     ages();
     $('main').removeAttribute('aria-busy');
+    if (first && history.state?.scrollY) scrollTo(0, history.state.scrollY);
   } catch (error) {
     if (mine !== round) return;
     if (error.status === 401) return askForToken();
     if (!(error instanceof RequestError)) reportError(error);
-    signedIn = false; // the controller may come back with other settings
-    showFailure(error);
+    if (error.sessionUnknown) askForToken(error.message);
+    else showFailure(error);
   }
   // A controller that responds slowly is busy, and is polled less often.
   const interval = Math.min(MAX_INTERVAL, Math.max(MIN_INTERVAL, 4 * (performance.now() - started)));
@@ -95,16 +102,17 @@ function setClock(summary) {
   return summary;
 }
 
-function drawFrame({ controller, tenantPause, hasServers, hostOnlyNamespaces }) {
+function drawFrame({ controller, tenantPause, hasServers, severalServers, hostOnlyNamespaces }) {
   layout.hostOnly = Boolean(hostOnlyNamespaces);
   layout.oneNamespace = hostOnlyNamespaces?.length <= 1;
   document.body.dataset.layout = layout.hostOnly ? 'host' : 'cluster';
   $('servers-link').hidden = !hasServers;
-  $('login').hidden = $('lost').hidden = true;
+  $('nodes-link').hidden = $('controllers-link').hidden = layout.hostOnly && !severalServers;
+  $('login').hidden = true;
   $('main').hidden = $('raw').hidden = false;
-  $('main').classList.remove('stale');
-  $('leave').hidden = !session.guarded;
-  showLink('live', 'live');
+  $('leave').hidden = !session.canSignOut;
+  setText('user', `${session.name} · ${session.role}`);
+  setText('login-notice', '');
   children($('where'), [h('span', {}, h('b', {}, controller.id)),
     h('span', { class: 'cluster-only' }, `tenant ${controller.tenant}`), h('span', { class: 'cluster-only' }, `cluster ${controller.cluster}`)]);
   setText('paused', tenantPause ? `Tenant ${controller.tenant} is paused${pauseNote(tenantPause)}. Programs run on, but nothing is failed over, replaced or rolled out.` : '');
@@ -113,7 +121,18 @@ function drawFrame({ controller, tenantPause, hasServers, hostOnlyNamespaces }) 
 
 const pauseNote = ({ since, reason }) => `${since ? ` since ${new Date(since).toLocaleString()}` : ''}${reason ? ` (${reason})` : ''}`;
 
+function showLive() {
+  $('lost').hidden = true;
+  $('main').classList.remove('stale');
+  showLink('live', 'live');
+}
+
+/** What is on the page may no longer be true, so nothing on it goes on claiming a state. */
 function showFailure(error) {
+  document.title = 'State unknown · Highlander';
+  if (loadedAt !== null) {
+    for (const state of $('main').querySelectorAll('[data-claim], .state:not([data-final])')) state.textContent = 'claim' in state.dataset ? state.dataset.claim : 'Unknown';
+  }
   showLink('gone', error.status === 0 ? 'no connection' : 'error');
   $('main').classList.toggle('stale', loadedAt !== null);
   const age = loadedAt === null ? '' : ` Last updated ${ago(performance.now() - loadedAt)}.`;
@@ -127,19 +146,23 @@ function showLink(style, text) {
 
 /** Sets an element's text, and hides it while that is empty. Equal text is left alone, so a selection in it survives. */
 export function setText(id, text) {
-  if ($(id).textContent !== text) $(id).textContent = text;
+  const shown = printable(text);
+  if ($(id).textContent !== shown) $(id).textContent = shown;
   $(id).hidden = !text;
 }
 
-function askForToken() {
-  signedIn = false;
+/** notice: why the present session cannot be used, if it may still be valid. */
+function askForToken(notice = '') {
+  const asked = !$('login').hidden;
   $('confirm').close();
-  $('main').hidden = $('raw').hidden = $('leave').hidden = $('lost').hidden = $('paused').hidden = true;
-  showLink('', 'signed out');
+  $('main').hidden = $('raw').hidden = $('user').hidden = $('lost').hidden = $('paused').hidden = true;
+  $('leave').hidden = !notice;
+  setText('login-notice', notice && `${notice[0].toUpperCase()}${notice.slice(1)}.`);
+  showLink('', notice ? 'session unknown' : 'signed out');
   $('where').replaceChildren();
   document.title = 'Sign in · Highlander';
   $('login').hidden = false;
-  $('token').focus();
+  if (!asked) $('token').focus();
 }
 
 async function signIn(event) {
@@ -160,21 +183,39 @@ async function signOut() {
   try {
     await api('/api/session', { method: 'DELETE' });
   } catch (error) {
-    return toast(`You are still signed in. ${error.message}`, true);
+    return toast(`You are not signed out: ${error.message}`, true);
   }
   location.reload(); // drops the data that the page holds
 }
 
 let toastTimer = 0;
 
-/** Reports the result of an action. A failure stays until it is dismissed. */
-export function toast(text, failed) {
+/** Reports the result of an action. A failure stays until it is dismissed, and a pending action until its result. */
+export function toast(text, failed, pending = false) {
   clearTimeout(toastTimer);
   const dismiss = h('button', { class: 'act', type: 'button' }, 'Dismiss');
   const clear = () => $('said').replaceChildren();
   dismiss.addEventListener('click', clear);
   $('said').replaceChildren(h('p', { class: failed ? 'said bad' : 'said' }, h('span', {}, text), dismiss));
-  if (!failed) toastTimer = setTimeout(clear, 15000);
+  if (!failed && !pending) toastTimer = setTimeout(clear, 15000);
+}
+
+/** Sets parameters of the page's address, and removes the empty ones. */
+export function setAddress(parameters) {
+  const query = new URLSearchParams(location.search);
+  for (const [name, value] of Object.entries(parameters)) {
+    if (value) query.set(name, value);
+    else query.delete(name);
+  }
+  history.replaceState(history.state, '', String(query) ? `?${query}` : location.pathname);
+}
+
+/** A parameter of the page's address; empty if it has none. */
+export const addressed = (name) => new URLSearchParams(location.search).get(name) ?? '';
+
+/** Shows the top of a list whose page has been turned. */
+export function showTopOf(list) {
+  if (list.getBoundingClientRect().top < 0) list.closest('section').scrollIntoView();
 }
 
 /** Updates every text that shows an age. */

@@ -1,6 +1,6 @@
 // The log panel of a workload's page. It polls on its own, so that a slow node delays nothing else.
 
-import { $, RequestError, request, setText } from './link.js';
+import { $, RequestError, addressed, request, setAddress, setText } from './link.js';
 import { children } from './morph.js';
 import { h, isHostProgram, layout, plainLog, workloadAddress } from './view.js';
 
@@ -8,7 +8,7 @@ const POLL_INTERVAL = 2000;
 const TAIL = 500;
 
 let workload = null;
-let previous = false;
+let previous = addressed('log') === 'previous';
 let loading = false;
 let loadedAt = -Infinity;
 let source = ''; // the pod whose lines are shown
@@ -76,19 +76,26 @@ async function load(switched = false) {
   loadedAt = performance.now();
 }
 
+function showChoice() {
+  $('log-live').setAttribute('aria-pressed', String(!previous));
+  $('log-previous').setAttribute('aria-pressed', String(previous));
+}
+
 function switchLog() {
+  setAddress({ log: previous && 'previous', lines: $('log-filter').value });
+  showChoice();
   for (const id of ['log', 'log-source']) setText(id, '');
   setText('log-note', 'Loading…');
   load(true);
 }
 
+$('log-filter').value = addressed('lines');
+showChoice();
 $('log-filter').addEventListener('change', switchLog);
 for (const id of ['log-pod', 'log-container']) $(id).addEventListener('change', switchLog);
 for (const id of ['log-live', 'log-previous']) {
   $(id).addEventListener('click', () => {
     previous = id === 'log-previous';
-    $('log-live').setAttribute('aria-pressed', String(!previous));
-    $('log-previous').setAttribute('aria-pressed', String(previous));
     switchLog();
   });
 }

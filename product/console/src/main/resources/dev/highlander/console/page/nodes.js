@@ -1,6 +1,6 @@
 // What the loss of one node would do. The chosen node is kept in the address.
 
-import { $, api, open, refresh, setText } from './link.js';
+import { $, addressed, api, open, refresh, setAddress, setText } from './link.js';
 import { children } from './morph.js';
 import { table } from './table.js';
 import { badge, causeAndRemedy, fullName, h } from './view.js';
@@ -19,17 +19,21 @@ const COLUMNS = [
 let last = null;
 
 async function load() {
-  const node = new URLSearchParams(location.search).get('node') ?? '';
+  const node = addressed('node');
   if (last?.node !== node || performance.now() - last.at > VALIDITY) {
-    last = { ...await api(`/api/node-loss?${new URLSearchParams({ node })}`, {}, TIMEOUT), node, at: performance.now() };
+    const prediction = await api(`/api/node-loss?${new URLSearchParams({ node })}`, {}, TIMEOUT);
+    const servers = $('servers-link').hidden ? [] : await api('/api/servers');
+    last = { ...prediction, servers, node, at: performance.now() };
   }
   return last;
 }
 
-function draw({ node, nodes, loss, problem }) {
+function draw({ node, nodes, loss, problem, servers }) {
   const chosen = loss?.node ?? node;
   document.title = 'Nodes · Highlander';
-  setText('loss-title', loss?.summary ?? problem ?? (node ? `No node is called ${node}` : 'This controller sees no nodes'));
+  const down = servers.find((server) => server.name === chosen && ['Unreachable', 'Stopped'].includes(server.state));
+  setText('loss-title', down ? `${chosen} is already ${down.state.toLowerCase()}`
+    : loss?.summary ?? problem ?? (node ? `No node is called ${node}` : 'This controller sees no nodes'));
   children($('node'), [...new Set([...nodes, chosen])].map((name) => h('option', { value: name, 'data-key': name }, name)));
   if ($('node').value !== chosen) $('node').value = chosen;
   children($('effects'), [table(COLUMNS, loss?.workloads ?? [], { caption: 'Singletons', key: (w) => `${w.namespace}/${w.pod}`,
@@ -37,7 +41,7 @@ function draw({ node, nodes, loss, problem }) {
 }
 
 $('node').addEventListener('change', () => {
-  history.replaceState(null, '', `?${new URLSearchParams({ node: $('node').value })}`);
+  setAddress({ node: $('node').value });
   refresh();
 });
 open({ load, draw });

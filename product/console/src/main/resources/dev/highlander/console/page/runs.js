@@ -22,7 +22,11 @@ const authors = ({ startedBy, stoppedBy }) => [h('span', { class: 'author' }, st
 /** The column of the server of each run's last attempt; none for runs of containers. */
 export const serverColumn = (runs) => (runs.some(serverOf) ? [{ title: 'Server', cell: (run) => serverOf(run) ?? '–' }] : []);
 const serverOf = (run) => run.attempts?.at(-1)?.server;
-export const runBadge = (run) => badge(runTone(run), run.result);
+export const runBadge = (run) => {
+  const state = badge(runTone(run), run.result);
+  if (!isActive(run)) state.dataset.final = ''; // it stays true while the controller does not respond
+  return state;
+};
 export const isActive = ({ result }) => result === 'Running' || result === 'Waiting';
 /** Milliseconds; NaN unless both ends are known. The end has whole seconds, so it can precede the start of a quick run. */
 export const runLength = (run) => Math.max(0, Date.parse(run.finishedAt) - Date.parse(run.startedAt));
@@ -35,7 +39,7 @@ export const runSummary = (run) => [run.result, run.startedAt && new Date(run.st
 export const historyOf = (w) => histories.get(workloadAddress(w)) ?? {};
 
 /** Changes with a job's runs, and on its own page also with their attempts. */
-const versionOf = ({ details: d, cron, pods }) => JSON.stringify([d.jobResults, d.lastScheduleTime, d.lastSuccessTime, d.lastRunFailed,
+const versionOf = ({ details: d, cron, pods }) => JSON.stringify([d.jobResults, d.activity, d.lastScheduleTime, d.lastSuccessTime, d.lastRunFailed,
   cron?.runs, pods?.map((pod) => [pod.status, pod.restarts])]);
 
 /** Called after each poll with the workloads that are shown. */
@@ -70,7 +74,7 @@ export function recentRuns(w) {
   return [
     recent.length ? h('span', { class: 'strip', role: 'img', 'aria-label': `Recent runs, oldest first: ${recent.map((run) => run.result).join(', ')}` },
       recent.map((run) => h('span', { class: `run ${runTone(run)}`, title: runSummary(run) }))) : '',
-    running ? h('span', { class: 'note' }, h('b', { class: 'run care' }, 'Running'), ' for ', runDuration(running), ' ') : '',
+    running ? h('span', { class: 'note' }, h('b', { class: 'run care', 'data-claim': 'Last seen running' }, 'Running'), ' for ', runDuration(running), ' ') : '',
     h('span', { class: 'note', title: problem },
       last ? [h('b', { class: `run ${runTone(last)}` }, last.result), ' ', sinceText(last.finishedAt ?? last.startedAt, 'ago')] : '',
       problem ? 'history unavailable' : runs?.length === 0 ? 'no run yet' : '',

@@ -14,26 +14,27 @@ const COLUMNS = [
   { title: 'State', style: 'badge', cell: (s) => badge(s.startProblem ? 'bad' : TONES[s.state], s.state) },
   { title: 'Version', cell: (s) => s.version },
   { title: 'Clock', style: 'num', cell: (s) => (s.clockOffsetMillis === null ? '–' : `${SECONDS.format(s.clockOffsetMillis / 1000)} s`) },
-  { title: 'Programs', style: 'full', cell: programs },
-  { title: 'Actions', style: 'end', cell: serverActions }];
+  { title: 'Programs', style: 'full', cell: programs }];
 
 function programs(server) {
   const lines = server.programs.map((p) => program(p, server));
-  if (server.capacityProblem) lines.unshift(h('div', {}, `If it is lost, ${server.capacityProblem}`));
+  if (server.capacityProblem && server.state !== 'Unreachable') lines.unshift(h('div', {}, `If it is lost, ${server.capacityProblem}`));
   if (server.startProblem) lines.unshift(h('div', {}, `Cannot start programs: ${server.startProblem}`));
   return lines.length ? lines : '–';
 }
 
 function program(p, server) {
-  const notes = [p.run && `run ${p.run}`, p.stopping && 'stopping', server.drainRequested && p.staysBecause && `stays, because ${p.staysBecause}`];
+  const notes = [p.run && `run ${p.run}`, p.stopping && 'stopping', server.state === 'Unreachable' && 'state unknown', server.drainRequested && p.staysBecause && `stays, because ${p.staysBecause}`];
   return h('div', {}, fullName(p), ' ', h('span', { class: 'quiet' }, notes.filter(Boolean).join(', ')));
 }
 
 function draw(servers) {
-  const ready = servers.filter((s) => s.state === 'Ready' && !s.startProblem).length;
+  const isReady = (s) => s.state === 'Ready' && !s.startProblem;
+  const ready = servers.filter(isReady).length;
+  const actions = { title: 'Actions', style: 'end', cell: (s) => serverActions(s, ready === 1 && isReady(s)) };
   document.title = 'Servers · Highlander';
   setText('summary', servers.length === 1 ? `The server is ${servers[0].state.toLowerCase()}` : `${ready} of ${servers.length} servers ${ready === 1 ? 'is' : 'are'} ready`);
-  children($('servers'), [table(COLUMNS, servers, { caption: 'Servers', empty: 'No server has registered yet.', key: (s) => s.name })]);
+  children($('servers'), [table([...COLUMNS, actions], servers, { caption: 'Servers', empty: 'No server has registered yet.', key: (s) => s.name })]);
 }
 
 open({ load: () => api('/api/servers'), draw });

@@ -44,11 +44,19 @@ export function duration(millis) {
   return millis < 59950 ? `${Number((millis / 1000).toFixed(1))} s` : span(Math.max(millis, 60000));
 }
 
+/** Control characters, and those that change the direction of the text after them. */
+const CONTROLS = /[\0-\x08\x0b-\x1f\x7f-\x9f\u202a-\u202e\u2066-\u2069]/g;
+
+/** A text with those characters as visible escapes, as the CLI prints them. */
+export const printable = (text) => text.replace(CONTROLS, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 function fill(element, attributes, children) {
   for (const [name, value] of Object.entries(attributes)) {
-    if (value !== undefined && value !== false) element.setAttribute(name, value === true ? '' : value);
+    if (value === undefined || value === false) continue;
+    element.setAttribute(name, value === true ? '' : name === 'title' ? printable(String(value)) : value);
   }
-  element.append(...children.flat(Infinity).filter((child) => child !== undefined && child !== null && child !== ''));
+  element.append(...children.flat(Infinity).filter((child) => child !== undefined && child !== null && child !== '')
+    .map((child) => (typeof child === 'string' ? printable(child) : child)));
   return element;
 }
 
@@ -72,8 +80,11 @@ export function workloadAddress({ type, namespace, name }) {
   return `/workloads/${[type, namespace, name].map(encodeURIComponent).join('/')}`;
 }
 
-/** A log without terminal colour codes. */
-export const plainLog = (text) => text.replace(/\x1b\[[0-9;]*[A-Za-z]/g, '');
+/** ECMA-48: a control sequence, a string such as a window's title, or another escape. A string ends with its line at the latest. */
+const TERMINAL_SEQUENCE = /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[\]PX^_][^\x07\x1b\n]*(?:\x07|\x1b\\)|\x1b[ -/]*[0-~]/g;
+
+/** A log without terminal sequences. Each frame of a progress bar becomes a line. */
+export const plainLog = (text) => text.replace(TERMINAL_SEQUENCE, '').replace(/\r+\n?/g, '\n');
 
 /** Whether a workload's detail is that of a host program, whose logs the servers archive. */
 export const isHostProgram = ({ spec, details }) => Boolean(spec.command || spec.script) && !spec.image && !details.injected;
@@ -85,7 +96,12 @@ export function fullName({ namespace, name }) {
 /** A message whose commands stand in backticks, as the CLI prints it. */
 export const withCode = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? h('code', {}, part) : part));
 
-export const problem = (text) => (text ? h('span', { class: 'error' }, text) : '');
+/** A message with its times in the reader's time zone. Those in a command stay as they are. */
+export function withLocalTimes(text) {
+  return text.split(/(`[^`]+`|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)/).map((part, i) => (i % 2 && /^\d/.test(part) && Date.parse(part) ? timestamp(part) : part));
+}
+
+export const problem = (text) => (text ? h('span', { class: 'error' }, withLocalTimes(text)) : '');
 
 /** An alert with a paragraph for each line of the text, such as each problem of a rejected config file. */
 export const trouble = (text) => h('div', { class: 'trouble', role: 'alert' }, text.split('\n').map((line) => h('p', {}, withCode(line), ' ')));
@@ -95,15 +111,20 @@ export const badge = (tone, text) => h('span', { class: `state ${tone}` }, text)
 /** "good", "care", "bad", or "" for a workload that is not meant to run. */
 export function workloadTone(w) {
   if (['Failed', 'Refused', 'Stalled'].includes(w.phase)) return 'bad';
-  if (w.phase === 'Completed' || w.phase === 'Suspended') return '';
-  if (w.healthy) return 'good';
+  if (w.healthy && (w.phase === 'Completed' || w.phase === 'Suspended')) return '';
+  if (w.healthy) return activityOf(w) ? 'care' : 'good';
   return w.details?.lastRunFailed ? 'bad' : 'care';
 }
 
-/** The phase, as the CLI and kubectl show it. */
+/** "Waiting" or "Stopping" if a cron job's active runs do that. */
+const activityOf = (w) => w.phase === 'Running' && w.details?.activity;
+
+/** The phase as the CLI and kubectl show it, or more exactly what a cron job's runs do. */
+export const stateOf = (w) => activityOf(w) || w.phase;
+
 export function workloadState(w) {
-  const tone = workloadTone(w);
-  return badge(tone, !w.healthy && ['Running', 'Scheduled'].includes(w.phase) ? `${w.phase}, unhealthy` : w.phase);
+  const unhealthy = !w.healthy && ['Running', 'Scheduled', 'Suspended'].includes(w.phase);
+  return badge(workloadTone(w), unhealthy ? `${stateOf(w)}, ${w.phase === 'Suspended' ? 'failed' : 'unhealthy'}` : stateOf(w));
 }
 
 export const causeAndRemedy = ({ cause, remedy }) => withCode([cause, remedy].filter(Boolean).join('; '));

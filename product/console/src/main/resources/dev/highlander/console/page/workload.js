@@ -1,6 +1,7 @@
 // The page of one workload, at /workloads/KIND/NAMESPACE/NAME.
 
 import { switchover, workloadActions } from './actions.js';
+import { copiesCard, copiesSummary, copiesTable } from './copies.js';
 import { followCron } from './cron.js';
 import { $, ages, api, now, open, setText } from './link.js';
 import { followLog } from './logs.js';
@@ -8,10 +9,10 @@ import { children } from './morph.js';
 import { historyOf } from './runs.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, plainLog, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, plainLog, podState, printable, problem, sinceText, stateOf, timestamp, withCode, withLocalTimes, workloadAddress, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
-const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
+const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Waiting: 'Its run has not started yet.', Stopping: 'Its run is stopping.', Completed: 'It has finished and is not started again.' };
 const EXIT_LINES = 5;
 const OUTAGE_INTERVAL = 30000;
 
@@ -19,20 +20,36 @@ let shown = null;
 let outageAskedAt = -Infinity;
 let timelinePage = 1;
 
+/** Whether the name was last found to be that of a process with copies. */
+let hasCopies = false;
+
 async function load() {
-  try {
-    return await api(`/api/workloads/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}/detail?${new URLSearchParams({ kind: type })}`);
-  } catch (error) {
-    if (error.status === 404 || error.status === 400) return { missing: error.message };
-    throw error;
-  }
+  const path = `${encodeURIComponent(namespace)}/${encodeURIComponent(name)}`;
+  const query = new URLSearchParams({ kind: type });
+  const failure = (error) => {
+    if (error.status !== 404 && error.status !== 400) throw error;
+    return { missing: error.message, status: error.status };
+  };
+  const detail = () => api(`/api/workloads/${path}/detail?${query}`).catch(failure);
+  const single = hasCopies ? null : await detail();
+  if (single && single.status !== 400) return single;
+  const copies = await api(`/api/copies/${path}?${query}`).catch(failure);
+  hasCopies = copies.length > 0;
+  return hasCopies ? { copies } : single ?? detail();
 }
 
 function draw(w) {
   shown = w;
-  document.title = `${name} · ${w.missing ? 'not found' : w.phase} · Highlander`;
-  for (const panel of document.querySelectorAll('[data-detail]')) panel.hidden = Boolean(w.missing);
+  document.title = printable(`${name} · ${w.copies ? copiesSummary(w.copies) : w.missing ? 'not found' : stateOf(w)} · Highlander`);
+  for (const panel of document.querySelectorAll('[data-detail]')) panel.hidden = Boolean(w.missing || w.copies);
   $('cron-panel').hidden = !w.cron;
+  $('copies-panel').hidden = !w.copies;
+  if (w.copies) {
+    $('outage-panel').hidden = true;
+    children($('status'), [copiesCard({ type, namespace, name }, w.copies)]);
+    children($('copies'), [copiesTable(w.copies)]);
+    return;
+  }
   children($('status'), [w.missing ? notFound(w.missing) : status(w)]);
   if (w.missing || !w.guarded) $('outage-panel').hidden = true;
   if (w.missing) return;
@@ -88,13 +105,14 @@ function status(w) {
   const holder = w.pods.find((pod) => pod.role === 'holder');
   const { epoch } = w.details;
   return h('section', { class: 'leader', 'aria-labelledby': 'name' },
-    h('p', { class: 'eyebrow' }, `${w.guarded ? 'guarded ' : ''}${kindOf(w)}`),
+    h('p', { class: 'eyebrow' }, `${w.guarded ? 'guarded ' : ''}${kindOf(w)}`,
+      w.details.copyOf ? [' · a copy of ', h('a', { href: workloadAddress({ ...w, name: w.details.copyOf }) }, w.details.copyOf)] : ''),
     h('h1', { id: 'name' }, fullName(w)),
     h('div', { class: 'aside' }, workloadActions(w, w.guarded || !layout.hostOnly)),
     command(w.spec),
-    h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status' }, workloadState(w), ' ',
+    h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status', 'data-claim': 'The state is unknown.' }, workloadState(w), ' ',
       w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
-      w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
+      withLocalTimes(w.cause.message || (w.healthy && w.phase !== 'Stopping' && HEALTHY[stateOf(w)]) || '')),
     w.details.suspendedBy ? h('p', { class: 'cause author', id: 'suspended-by' }, `Suspended by ${w.details.suspendedBy}`) : '',
     w.details.paused ? h('p', { class: 'cause care', id: 'pause' }, badge('care', 'Paused'), ' ', w.details.pauseMessage ?? '') : '',
     w.details.failoverPhase ? h('p', { class: 'cause care', id: 'failover' }, badge('care', `Failover: ${w.details.failoverPhase}`), ' ',

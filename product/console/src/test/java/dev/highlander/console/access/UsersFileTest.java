@@ -56,7 +56,7 @@ class UsersFileTest {
         assertThat(caller(access, TOKEN)).isEmpty();
         assertThat(caller(access, "secret")).isEmpty();
         assertThat(caller(access, OPS)).isPresent();
-        assertThat(log.lines(file.toString())).singleElement().asString().contains("line=2", "expected")
+        assertThat(log.lines(file.toString())).singleElement().asString().contains("line 2 ", "expected")
                 .doesNotContain("secret");
     }
 
@@ -85,7 +85,7 @@ class UsersFileTest {
 
     @Test
     void anEmptyFileAdmitsNobodyAndAMissingOneIsAnErrorOnlyAtTheStart() throws IOException {
-        assertThatThrownBy(() -> Access.OWN_ACCOUNT.withUsers(file)).hasMessageContaining("cannot be read");
+        assertThatThrownBy(() -> Access.by(List.of(), Optional.of(file), false, null, InstantSource.system())).hasMessageContaining("cannot be read");
         Access access = open("");
         assertThat(access.role("", "", Optional.empty())).isEmpty();
         Files.writeString(file, "ops operate " + OPS);
@@ -95,7 +95,7 @@ class UsersFileTest {
 
         assertThat(caller(access, OPS)).isPresent();
         assertThat(caller(access, OPS)).isPresent();
-        assertThat(log.lines("users-not-read file=\"" + file)).hasSize(1);
+        assertThat(log.lines("credentials-not-read file=\"" + file)).hasSize(1);
     }
 
     @ParameterizedTest
@@ -106,7 +106,7 @@ class UsersFileTest {
         TokenFile tokens = TokenFile.open(ofFile, Files.writeString(file.resolveSibling("tokens"), TOKEN));
         Files.writeString(file, "ci " + user.replace("TOKEN", TOKEN));
 
-        Access access = Access.by(List.of(tokens), false, InstantSource.system()).withUsers(file);
+        Access access = Access.by(List.of(tokens), Optional.of(file), false, null, InstantSource.system());
 
         assertThat(caller(access, TOKEN).map(Caller::role)).contains(expected);
         assertThat(log.lines(file.toString())).singleElement().asString().contains("users:1", "tokens:1")
@@ -124,7 +124,7 @@ class UsersFileTest {
     @Test
     void aLineOfATokenFileIsOneTokenEvenIfItLooksLikeAUser() throws IOException {
         String line = "ci run " + TOKEN + " shop/a";
-        Access access = Access.by(List.of(TokenFile.open(Role.READ, Files.writeString(file, line))), false,
+        Access access = Access.by(List.of(TokenFile.open(Role.READ, Files.writeString(file, line))), Optional.empty(), false, null,
                 InstantSource.system());
 
         assertThat(caller(access, line)).contains(new Caller("read token", Role.READ, List.of()));
@@ -137,8 +137,25 @@ class UsersFileTest {
         assertThat(Role.values()).filteredOn(Role.READ::covers).containsExactly(Role.READ);
     }
 
+    @Test
+    void eachProblemIsLoggedOnceAndOnlyTheFirstAreListed() throws IOException {
+        Access access = open("bad\n".repeat(1000));
+        Files.writeString(file, "bad\n".repeat(1000) + "ops operate " + OPS);
+
+        assertThat(caller(access, OPS)).isPresent();
+        assertThat(log.lines("credential-ignored file=\"" + file)).hasSize(21);
+        assertThat(UsersFile.problems(file)).hasSize(21).last().asString().contains("980 more lines");
+    }
+
+    @Test
+    void aFileAboveTheLimitIsRefused() throws IOException {
+        open("#".repeat(CredentialFile.MAX_BYTES));
+        assertThatThrownBy(() -> open("#".repeat(CredentialFile.MAX_BYTES + 1))).hasMessageContaining("1 MiB");
+        assertThat(UsersFile.problems(file)).singleElement().asString().contains("1 MiB");
+    }
+
     private Access open(String text) throws IOException {
-        return Access.by(List.of(), false, InstantSource.system()).withUsers(Files.writeString(file, text));
+        return Access.by(List.of(), Optional.of(Files.writeString(file, text)), false, null, InstantSource.system());
     }
 
     private static Optional<Caller> caller(Access access, String token) {

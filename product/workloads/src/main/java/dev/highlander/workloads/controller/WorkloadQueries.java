@@ -4,19 +4,24 @@ import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.base.api.ApiReader;
 import dev.highlander.workloads.base.reasons.WorkloadReport;
 import dev.highlander.workloads.controller.ControllerContext.Access;
 import dev.highlander.workloads.cron.CronStrategy;
+import dev.highlander.workloads.cron.rules.CronState;
+import dev.highlander.workloads.cron.rules.ShownRuns;
 import dev.highlander.workloads.guard.outage.NodeLoss;
 import dev.highlander.workloads.guard.outage.NodeLossReader;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,9 +35,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What a controller knows of its workloads, as leader and as standby. It responds from memory, unless a method says otherwise. Thread-safe. */
 public final class WorkloadQueries {
+    private static final Logger log = LoggerFactory.getLogger(WorkloadQueries.class);
     private static final int INJECTED_SYNC_SECONDS = 10;
 
     private final ControllerContext context;
@@ -95,7 +103,25 @@ public final class WorkloadQueries {
         WorkloadReport report = context.report(key);
         Optional<WorkloadSpec> spec = snapshot.rendering().map(Rendering::spec);
         return new WorkloadInspection(report, spec, snapshot.observed().pods(), CronStrategy.state(snapshot),
-                snapshot.history().lastExit(), context.holders.of(key));
+                key.kind() == WorkloadKind.CRON_JOB
+                        ? ShownRuns.lastExit(context.runs.current(key), snapshot.history().lastExit())
+                        : snapshot.history().lastExit(),
+                context.holders.of(key));
+    }
+
+    /** Completes the last exit of an unhealthy cron job from its history, if memory lacks the output. Then it waits for the API server. */
+    public WorkloadInspection withOutput(WorkloadInspection seen) {
+        if (seen.cron().isEmpty() || seen.report().status().healthy() || !seen.lastExit().log().isEmpty()) {
+            return seen;
+        }
+        try {
+            RunHistory.Exit exit = ShownRuns.lastExit(context.runs.list(seen.report().key()),
+                    seen.cron().get().history().lastExit());
+            return new WorkloadInspection(seen.report(), seen.spec(), seen.pods(), seen.cron(), exit, seen.holders());
+        } catch (KubernetesClientException e) {
+            log.debug("the last exit is shown without output workload=\"{}\"", seen.report().key(), e);
+            return seen;
+        }
     }
 
     /** How far a declared workload has followed its spec, from memory. */
@@ -118,6 +144,13 @@ public final class WorkloadQueries {
     /** A cron job's runs with their kept output, the newest first. Waits for the API server. */
     public List<RecordedRun> runs(WorkloadKey key) {
         return context.runs.list(key).reversed();
+    }
+
+    /** The same as people see them. */
+    public List<RecordedRun> shownRuns(WorkloadKey key) {
+        List<RecordedRun> runs = runs(key);
+        Optional<CronState> state = CronStrategy.state(context.snapshots.readOrBare(key, OptionalLong.empty()));
+        return runs.stream().map(run -> ShownRuns.of(run, state)).toList();
     }
 
     /** Every pod of this tenant, also those of injected workloads. */

@@ -9,6 +9,8 @@ import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.internal.Copies;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.reasons.WorkloadReport;
+import dev.highlander.workloads.cron.CronStrategy;
+import dev.highlander.workloads.cron.rules.ShownRuns;
 import dev.highlander.workloads.guard.lease.GuardReports;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
@@ -61,6 +63,8 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
         Map<String, Object> details = new LinkedHashMap<>(strategy.details(snapshot, plan));
         snapshot.rendering().map(rendering -> rendering.spec().template().labels().get(Copies.LABEL))
                 .ifPresent(entry -> details.put("copyOf", entry));
+        CronStrategy.state(snapshot).map(ShownRuns::activity).filter(activity -> !activity.isEmpty())
+                .ifPresent(activity -> details.put("activity", activity));
         String note = note(snapshot, plan);
         if (!note.isEmpty()) {
             details.put("note", note);

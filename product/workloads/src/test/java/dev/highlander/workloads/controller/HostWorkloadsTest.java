@@ -52,6 +52,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controller's side of host programs. */
 class HostWorkloadsTest {
@@ -178,6 +179,15 @@ class HostWorkloadsTest {
         assertThat(CronStrategy.details(cron)).containsEntry("schedule", "@manual");
         assertThatIllegalArgumentException().isThrownBy(() -> Backfill.of(state, longAgo, NOW, false))
                 .withMessageContaining("on demand");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"had untolerated taint {node.kubernetes.io/unreachable: }", "were unschedulable"})
+    void aProgramWithoutAServerInServiceSaysSoInPlainWords(String scheduler) {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "server: two")).withNewStatus().addNewCondition()
+                .withType("PodScheduled").withStatus("False").withMessage("1 node(s) " + scheduler).endCondition()
+                .endStatus().build();
+        assertThat(new PodFacts(pod).lastError()).contains("server two, which is drained, down").doesNotContain("node(s)");
     }
 
     @Test

@@ -83,6 +83,8 @@ final class Listener extends ServerConnector {
         HttpConfiguration configuration = new HttpConfiguration();
         configuration.setSendServerVersion(false);
         configuration.setSendXPoweredBy(false);
+        // Otherwise Jetty takes a header from the connection's cache that differs only in case, and so changes a token.
+        configuration.setHeaderCacheCaseSensitive(true);
         configuration.setRequestHeaderSize(limits.headBytes());
         // Pass paths through unchanged: the API server validates them itself and never maps them to files.
         configuration.setUriCompliance(UriCompliance.UNSAFE);

@@ -2,7 +2,7 @@ package dev.highlander.controlplane.apiserver.identity;
 
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
-import dev.highlander.pki.SubjectName;
+import dev.highlander.tls.SubjectName;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;

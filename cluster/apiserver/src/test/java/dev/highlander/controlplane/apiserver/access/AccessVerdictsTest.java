@@ -26,6 +26,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -87,6 +88,21 @@ class AccessVerdictsTest {
         server.close();
         store.close();
         time.close();
+    }
+
+    @Test
+    void aTokenInOtherCapitalsIsRefusedAlsoOnTheSameConnection() throws Exception {
+        ours.send("root", "POST core/@a/serviceaccounts", "{metadata: {name: capitals}}", false);
+        String token = ours.send("root", "POST core/@a/serviceaccounts/capitals/token", "{spec: {}}", false).body()
+                .at("/status/token").asText();
+        ours.keepToken("exact", token);
+        ours.keepToken("capitals", token.toUpperCase(Locale.ROOT));
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(ours.send("token:exact", "GET /api", "", false).status()).isEqualTo(200);
+            assertThat(ours.send("token:capitals", "GET /api", "", false).status()).isEqualTo(401);
+        }
+        ours.send("root", "DELETE core/@a/serviceaccounts/capitals", "", false);
     }
 
     @Test

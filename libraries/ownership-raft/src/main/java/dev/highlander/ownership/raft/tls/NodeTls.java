@@ -1,6 +1,7 @@
 package dev.highlander.ownership.raft.tls;
 
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.tls.ReloadingFiles;
 import dev.highlander.tls.ReloadingTls;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;
@@ -70,7 +71,7 @@ public final class NodeTls {
         }
     }
 
-    private static final class ReloadLog implements ReloadingTls.Listener {
+    private static final class ReloadLog implements ReloadingFiles.Listener<TlsMaterial> {
         @Override
         public void reloaded(TlsMaterial material) {
             LOG.info("event=raft-certificate-read subject=\"{}\" until={}",

@@ -3,6 +3,7 @@ package dev.highlander.app.controller.admission;
 import dev.highlander.pki.CertificateAuthority;
 import dev.highlander.pki.Credential;
 import dev.highlander.pki.OwnKey;
+import dev.highlander.tls.ReloadingFiles;
 import dev.highlander.tls.ReloadingTls;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;
@@ -66,7 +67,7 @@ sealed interface WebhookCertificate {
 
         static Mounted read(Path folder) throws IOException {
             return new Mounted(new ReloadingTls(folder.resolve("tls.crt"), folder.resolve("tls.key"), Optional.empty(),
-                    Duration.ZERO, () -> 0, new ReloadingTls.Listener() {
+                    Duration.ZERO, () -> 0, new ReloadingFiles.Listener<TlsMaterial>() {
                         @Override
                         public void reloaded(TlsMaterial material) {
                             LOG.info("the webhook has a new certificate folder={}", folder);

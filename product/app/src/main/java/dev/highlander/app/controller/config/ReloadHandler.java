@@ -6,6 +6,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.app.cli.data.WorkloadChanges;
 import dev.highlander.app.controller.config.ReloadSocket.Request;
 import dev.highlander.app.controller.config.ReloadSocket.Response;
+import dev.highlander.app.controller.console.ConsoleEntrance;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Workload;
@@ -154,6 +155,7 @@ public final class ReloadHandler implements ReloadSocket.Handler {
         List<String> err = new ArrayList<>();
         watch.followed().warnings().forEach(warning -> err.add(warning.toString()));
         supply.warnings().forEach(warning -> err.add("warning: " + warning));
+        ConsoleEntrance.usersFileProblems(watch.followed().config()).forEach(problem -> err.add("warning: " + problem));
         List<String> settings = watch.settingsForRestart();
         if (!settings.isEmpty()) {
             err.add("warning: these settings take effect after a restart: " + String.join(", ", settings));

@@ -5,7 +5,9 @@ import dev.highlander.app.cli.data.RunningUp;
 import dev.highlander.console.ConsoleSettings;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
+import dev.highlander.console.access.SignOutStore;
 import dev.highlander.console.access.TokenFile;
+import dev.highlander.console.access.UsersFile;
 import dev.highlander.resources.config.HighlanderConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,14 +25,20 @@ public final class ConsoleEntrance {
      *
      * @throws UserError if one can't be used
      */
-    public static ConsoleSettings settings(HighlanderConfig config, InstantSource clock) {
+    public static ConsoleSettings settings(HighlanderConfig config, SignOutStore signOuts, InstantSource clock) {
         HighlanderConfig.Console console = config.console();
         return new ConsoleSettings(console.bind(), config.port(), config.metrics().port(), config.metrics().path(),
-                console.guarded() ? access(console, clock) : Access.OWN_ACCOUNT,
+                console.guarded() ? access(console, signOuts, clock) : Access.OWN_ACCOUNT,
                 console.tlsDir().map(folder -> tls(folder, console.clientCa())));
     }
 
-    private static Access access(HighlanderConfig.Console console, InstantSource clock) {
+    /** What is wrong with the users file, if the configuration names one. */
+    public static List<String> usersFileProblems(HighlanderConfig config) {
+        List<String> problems = config.console().users().map(UsersFile::problems).orElse(List.of());
+        return problems.stream().map(problem -> "console.usersFile: " + problem).toList();
+    }
+
+    private static Access access(HighlanderConfig.Console console, SignOutStore signOuts, InstantSource clock) {
         List<TokenFile> tokens = new ArrayList<>();
         console.readTokens().ifPresent(file -> tokens.add(tokens("console.readTokenFile", Role.READ, file)));
         console.operateTokens().ifPresent(file -> tokens.add(tokens("console.operateTokenFile", Role.OPERATE, file)));
@@ -39,9 +47,8 @@ public final class ConsoleEntrance {
             tokens.add(tokens("console.tokenDir", Role.OPERATE, folder.resolve("operate")));
         });
         console.localToken().ifPresent(file -> tokens.add(localToken(file)));
-        Access access = Access.by(tokens, console.openMetrics(), clock);
         try {
-            return console.users().isPresent() ? access.withUsers(console.users().get()) : access;
+            return Access.by(tokens, console.users(), console.openMetrics(), signOuts, clock);
         } catch (IOException e) {
             throw new UserError("console.usersFile: " + e.getMessage());
         }

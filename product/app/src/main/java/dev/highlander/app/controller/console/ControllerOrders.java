@@ -102,7 +102,15 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public Log log(Name workload, LogPart part) {
-        return refusing(() -> view(workloads.logs().open(key(workload), part(part))));
+        try {
+            return refusing(() -> view(workloads.logs().open(key(workload), part(part))));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() < 500) {
+                throw e;
+            }
+            // The API server has responded, but the node that has the log has not.
+            throw new RefusedException("the machine that has the log does not respond: " + ApiErrors.message(e));
+        }
     }
 
     @Override
@@ -148,7 +156,7 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public List<Object> runs(Name workload, Optional<String> name) {
-        return refusing(() -> workloads.queries().runs(cronJob(workload))).stream()
+        return refusing(() -> workloads.queries().shownRuns(cronJob(workload))).stream()
                 .filter(run -> name.map(run.name()::equals).orElse(true))
                 .<Object>map(run -> run
                         .withAttempts(run.attempts().stream().map(attempt -> attempt.withOutput("")).toList()))

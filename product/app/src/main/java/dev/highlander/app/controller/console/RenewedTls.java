@@ -1,5 +1,6 @@
 package dev.highlander.app.controller.console;
 
+import dev.highlander.tls.ReloadingFiles;
 import dev.highlander.tls.ReloadingTls;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;
@@ -58,7 +59,7 @@ final class RenewedTls {
         }
     }
 
-    private record ReloadLog(Path certificate) implements ReloadingTls.Listener {
+    private record ReloadLog(Path certificate) implements ReloadingFiles.Listener<TlsMaterial> {
         @Override
         public void reloaded(TlsMaterial material) {
             LOG.info("event=certificate-read file=\"{}\"", certificate);

@@ -21,6 +21,7 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.internal.SpecWarnings;
 import dev.highlander.resources.schema.RecordWriter;
@@ -33,6 +34,7 @@ import dev.highlander.workloads.base.runs.RunPolicy;
 import dev.highlander.workloads.controller.WorkloadInspection;
 import dev.highlander.workloads.cron.rules.CronState;
 import dev.highlander.workloads.cron.rules.Run;
+import dev.highlander.workloads.cron.rules.ShownRuns;
 import dev.highlander.workloads.guard.failover.Switchover;
 import dev.highlander.workloads.guard.holders.Tenure;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
@@ -251,16 +253,19 @@ public final class WorkloadDetails {
         return new WorkloadDetail.Cron(CrontabSyntax.forUsers(state.cron().getSpec().getSchedule()),
                 requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
                 state.nextTime().filter(_ -> !suspended),
-                state.runs().reversed().stream().map(WorkloadDetails::run).toList(),
+                state.runs().reversed().stream().map(run -> run(run, state)).toList(),
                 BacklogViews.of(state.history().backlog(), suspended));
     }
 
-    private static WorkloadDetail.Run run(Run run) {
+    private static WorkloadDetail.Run run(Run run, CronState state) {
         Run.Summary job = run.summary();
-        RecordedRun recorded = run.recorded();
-        return new WorkloadDetail.Run(job.job(), job.scheduledAt(), job.startedAt(), job.finishedAt(), job.result(),
-                job.failure(), recorded.result().name(), recorded.attemptCount(), recorded.startedBy(),
-                recorded.stoppedBy());
+        RecordedRun shown = ShownRuns.of(run.recorded(), Optional.of(state));
+        boolean waits = shown.result() == RunResult.Waiting;
+        // The later Jobs of a retried run have starts of their own.
+        Optional<Instant> start = run.name().equals(shown.name()) ? Timestamps.parse(shown.startedAt()) : job.startedAt();
+        return new WorkloadDetail.Run(job.job(), job.scheduledAt(), waits ? Optional.empty() : start, job.finishedAt(),
+                waits ? shown.result().name() : job.result(), shown.message(), shown.result().name(),
+                shown.attemptCount(), shown.startedBy(), shown.stoppedBy());
     }
 
     private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {

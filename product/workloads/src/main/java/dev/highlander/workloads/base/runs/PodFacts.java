@@ -222,6 +222,10 @@ public record PodFacts(Pod pod) {
         if (!attempt.result().isFailure() || attempt.cause() == Attempt.Cause.PodDeleted) {
             return false;
         }
+        // It has started again after an orderly shutdown of its node.
+        if (attempt.cause() == Attempt.Cause.Evicted && running()) {
+            return false;
+        }
         return attempt.cause() != Attempt.Cause.LeaseLost || attempt.container().equals(mainName());
     }
 
@@ -265,6 +269,12 @@ public record PodFacts(Pod pod) {
         String server = HostProgram.isIn(pod.getSpec())
                 ? pod.getSpec().getNodeSelector().get("kubernetes.io/hostname")
                 : null;
+        if (HostProgram.isIn(pod.getSpec()) && lacksOnlyServerInService(schedulerMessage)) {
+            return (server == null
+                    ? "it waits for a server, as each that may run it is drained or down"
+                    : "it waits for server " + server + ", which is drained, down or unknown")
+                    + "; `highlander servers` lists the servers";
+        }
         if (server != null) {
             return "it waits for server " + server + "; `highlander servers` lists the servers. " + schedulerMessage;
         }
@@ -277,5 +287,11 @@ public record PodFacts(Pod pod) {
                     + " anywhere else, set `image`. " + schedulerMessage;
         }
         return schedulerMessage;
+    }
+
+    private static boolean lacksOnlyServerInService(String schedulerMessage) {
+        boolean outOfService = schedulerMessage.contains("untolerated taint {node.kubernetes.io/")
+                || schedulerMessage.contains("were unschedulable");
+        return outOfService && !schedulerMessage.contains("Insufficient");
     }
 }

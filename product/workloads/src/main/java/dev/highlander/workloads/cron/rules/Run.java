@@ -97,8 +97,8 @@ public record Run(Job job) {
 
     /** How long its run took, including retries; zero until it has ended. */
     public Duration duration() {
-        return Timestamps.parse(recorded().finishedAt()).map(end -> Duration.between(runStartedAt(), end))
-                .filter(Duration::isPositive).orElse(Duration.ZERO);
+        RecordedRun run = recorded();
+        return run.result().hasEnded() ? ShownRuns.duration(run) : Duration.ZERO;
     }
 
     /** Whether an operator has asked to stop it. */

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /** What happens to the unguarded singletons of a lost node. It lists a namespace's workloads once, so it is for one moment. */
 final class UnguardedSingletons {
     private static final String GUARD_IT = "`highlander doctor --singletons` tells whether it can be guarded";
-    private static final String SET_GUARD = "set `guard` in its workload";
+    private static final String SET_GUARD = "set `guard` in its workload, or `failover` for a host program";
 
     private final KubernetesClient client;
     private final OutageReader outages;

@@ -38,7 +38,8 @@ public record ObjectStatus(Finding finding, Figures figures) {
             return new Finding(Phase.Stopping, Reason.Finishing.name(), plan.message(), finding.active(),
                     finding.ready(), true, "", Optional.empty()).status(figures, generation, previous, now);
         }
-        Finding found = fault.filter(_ -> finding.phase() != Phase.Suspended).map(finding::with).orElse(finding);
+        // A suspension explains why nothing runs, but does not undo a failed run.
+        Finding found = fault.filter(cause -> finding.phase() != Phase.Suspended || cause.reason().equals(Reason.LastRunFailed.name())).map(finding::with).orElse(finding);
         return plan.phase().map(phase -> phase == Phase.Stopping || phase == Phase.Replacing
                 ? new Finding(phase, plan.reason().name(), plan.message(), false, false, false, found.error(),
                         Optional.empty())

@@ -1,12 +1,12 @@
-package dev.highlander.pki;
+package dev.highlander.tls;
 
-import dev.highlander.tls.Der;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
-import java.nio.charset.Charset;
+
 /**
  * The user and groups in an X.509 subject. Signing requests and certificates are both read here, so that no encoding
  * can mean one thing to the signer and another to authentication.
