@@ -139,10 +139,13 @@ public final class ServersCommand extends ConsoleCommand {
             Instant deadline = deadline();
             out().println(send(console, Map.of()));
             List<String> shown = List.of();
+            // The scheduler may just have chosen this server for a worker, which only a further order moves.
+            out().flush();
+            Thread.sleep(POLL_INTERVAL);
+            if (!read(console).path("programs").isEmpty()) {
+                String _ = send(console, Map.of());
+            }
             while (true) {
-                out().flush();
-                // Also before the first poll: the scheduler may just have chosen this server for a program.
-                Thread.sleep(POLL_INTERVAL);
                 JsonNode server = read(console);
                 List<JsonNode> leaving = server.path("programs").valueStream().filter(program -> !stays(program))
                         .toList();
@@ -162,9 +165,8 @@ public final class ServersCommand extends ConsoleCommand {
                     throw failure("is still draining after " + timeout
                             + "; wait longer, or end a run with `highlander stop JOB`");
                 }
-                if (leaving.stream().anyMatch(Drain::isUnmovedWorker)) {
-                    String _ = send(console, Map.of());
-                }
+                out().flush();
+                Thread.sleep(POLL_INTERVAL);
             }
         }
 

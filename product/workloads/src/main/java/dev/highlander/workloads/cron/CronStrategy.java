@@ -133,7 +133,8 @@ public final class CronStrategy implements KindStrategy {
                 Optional.empty());
         if (RunPolicy.isSuspended(cron)) {
             finding = new Finding(Phase.Suspended, "Suspended", "", running, running, true, "", Optional.empty());
-        } else if (showsFailedRun(cron, status)) {
+        }
+        if (showsFailedRun(cron, status)) {
             String error = ObjectStatus.podError(pods, pod -> new PodFacts(pod).lastError());
             finding = finding.with(Reason.LastRunFailed
                     .fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
