@@ -94,8 +94,9 @@ final class Overview {
         List<PodView> pods = source.pods();
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("counts", Map.of("workloads", workloads.size(), "pods", pods.size(),
-                "healthy", count(workloads, WorkloadRow::healthyAndWanted), "suspended", count(workloads, WorkloadRow::suspended),
- "unhealthy", count(workloads, row -> !row.healthy()), "failed", count(workloads, WorkloadRow::failed),
+                "healthy", count(workloads, WorkloadRow::healthyAndWanted), "suspended",
+                count(workloads, WorkloadRow::suspended),
+                "unhealthy", count(workloads, row -> !row.healthy()), "failed", count(workloads, WorkloadRow::failed),
                 "guarded", count(workloads, WorkloadRow::guarded), "atRisk", count(workloads, WorkloadRow::atRisk),
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
         overview.put("starting", count(workloads, row -> row.starting(now)));

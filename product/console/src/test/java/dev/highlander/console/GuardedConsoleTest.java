@@ -45,7 +45,8 @@ class GuardedConsoleTest {
     void start(@TempDir Path folder) throws IOException {
         Access access = Access.by(List.of(
                 TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), READS)),
-                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), Optional.empty(), false, null,
+                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), Optional.empty(),
+                false, null,
                 InstantSource.fixed(SampleSource.NOW));
         console = Console.start(
                 new ConsoleSettings("127.0.0.1", 0, Optional.empty(), "/metrics", access, Optional.empty()), source,

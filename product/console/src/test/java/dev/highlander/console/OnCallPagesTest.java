@@ -174,7 +174,8 @@ class OnCallPagesTest {
         open("/runs?hours=all");
         browser.find("#runs [data-page='2']").click();
         shows("#runs .pager", "51–100");
-        assertThat(browser.evaluate("document.querySelector('#runs').getBoundingClientRect().top >= 0")).isEqualTo("true");
+        assertThat(browser.evaluate("document.querySelector('#runs').getBoundingClientRect().top >= 0"))
+                .isEqualTo("true");
         browser.reload();
         shows("#runs .pager", "51–100");
 
@@ -362,8 +363,10 @@ class OnCallPagesTest {
             if (serversDown) {
                 throw new RefusedException("the database is down");
             }
-            return List.of(new Server("one", true, ServerControl.State.Ready, false, "", Optional.empty(), List.of(), "", ""),
-                    new Server("two", false, ServerControl.State.Unreachable, false, "", Optional.empty(), List.of(), "", ""));
+            return List.of(
+                    new Server("one", true, ServerControl.State.Ready, false, "", Optional.empty(), List.of(), "", ""),
+                    new Server("two", false, ServerControl.State.Unreachable, false, "", Optional.empty(), List.of(),
+                            "", ""));
         }
 
         @Override

@@ -88,7 +88,8 @@ class OverviewTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"health,ill,'failed, healthy, suspended, unhealthy'", "kind,job,'cronjob, injected'", "guard,yes,no-standby",
+    @CsvSource({"health,ill,'failed, healthy, suspended, unhealthy'", "kind,job,'cronjob, injected'",
+        "guard,yes,no-standby",
         "sort,size,'changed, kind, name'", "podSort,-,'age, name'", "page,0,a page number",
         "podPage,99999999999,a page number"})
     void aBadParameterIsNamedWithWhatIsExpected(String name, String value, String expected) throws IOException {

@@ -387,7 +387,9 @@ class PagesTest {
     void aPipelinesTokenCannotSignIn(@TempDir Path folder) throws IOException {
         String token = "runs-0123456789abcdef";
         console.close();
-        console = start(Access.by(List.of(), Optional.of(Files.writeString(folder.resolve("users"), "ci run " + token + " default/daily-report")), false, null, CLOCK));
+        console = start(Access.by(List.of(),
+                Optional.of(Files.writeString(folder.resolve("users"), "ci run " + token + " default/daily-report")),
+                false, null, CLOCK));
         browser.open(address("/"));
 
         browser.find("#token").sendKeys(token, Keys.ENTER);
@@ -465,7 +467,8 @@ class PagesTest {
         String token = "reads-0123456789abcdef";
         console.close();
         console = start(Access.by(
-                List.of(TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), token))), Optional.empty(), false, null, CLOCK));
+                List.of(TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), token))), Optional.empty(),
+                false, null, CLOCK));
         browser.open(address(GUARDED));
         browser.find("#token").sendKeys("wrong", Keys.ENTER);
         shows("#login-said", "not valid");

@@ -204,10 +204,6 @@ public final class ServersCommand extends ConsoleCommand {
             return !program.path("staysBecause").asText().isEmpty();
         }
 
-        private static boolean isUnmovedWorker(JsonNode program) {
-            return program.path("run").asText().isEmpty() && !program.path("stopping").asBoolean();
-        }
-
         private static String describe(JsonNode program) {
             String run = program.path("run").asText();
             return programName(program) + (run.isEmpty() ? " (stopping)" : " (run " + run + ")");

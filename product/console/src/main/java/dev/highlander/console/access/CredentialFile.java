@@ -113,7 +113,8 @@ final class CredentialFile {
 
         @Override
         public void failed(Content kept, IOException reason) {
-            log.warn("event=credentials-not-read file=\"{}\" error=\"{}\"; its previous lines count for {} s more", file,
+            log.warn("event=credentials-not-read file=\"{}\" error=\"{}\"; its previous lines count for {} s more",
+                    file,
                     reason.toString(), GRACE.toSeconds());
         }
     }

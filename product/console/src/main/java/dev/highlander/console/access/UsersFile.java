@@ -13,7 +13,7 @@ public final class UsersFile {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][-\\p{L}\\p{N}._@+]{0,63}");
     private static final Pattern TOKEN = Pattern.compile("[!-~]{" + TokenFile.MIN_LENGTH + ",}");
     private static final Pattern JOB = Pattern.compile("[a-z0-9][-a-z0-9]*/(\\*|[a-z0-9][-a-z0-9.]*)");
-    
+
     private UsersFile() {}
 
     /** Throws an {@link IOException} that says what to do, if the file cannot be read. */
@@ -37,7 +37,7 @@ public final class UsersFile {
         List<String> problems = new ArrayList<>();
         content.problems().forEach(problem -> problems.add("in `" + file + "`, " + problem));
         problems.addAll(Credentials.merge(content.credentials()).repetitions());
-        return problems;
+        return List.copyOf(problems);
     }
 
     private static Credential parse(List<String> words, Path file, int line) {

@@ -59,6 +59,7 @@ public record ControllersView(String leader, long epoch, List<Controller> contro
         if (!active.equals(own.clusterName())) {
             clusters.add(new Cluster(active, true, false, Optional.empty()));
         }
-        return new ControllersView(leader, leader.isEmpty() ? 0 : own.leadership().epoch(), all, clusters, source.raft());
+        return new ControllersView(leader, leader.isEmpty() ? 0 : own.leadership().epoch(), all, clusters,
+                source.raft());
     }
 }

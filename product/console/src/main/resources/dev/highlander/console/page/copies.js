@@ -8,7 +8,7 @@ const COLUMNS = [
   { title: 'Name', cell: (copy) => h('a', { class: 'open', href: workloadAddress(copy) }, fullName(copy)) },
   { title: 'State', style: 'badge', cell: workloadState },
   { title: 'Server', cell: (copy) => copy.details.server ?? '–' },
-  { title: 'Message', style: 'full', cell: (copy) => withLocalTimes(copy.cause.message || copy.lastError || '') },
+  { title: 'Message', style: 'full', cell: (copy) => withLocalTimes([copy.cause.message || copy.lastError, copy.details.note].filter(Boolean).join('; ')) },
   { title: 'Restarts', style: 'num', cell: (copy) => String(copy.restarts) },
   { title: 'Changed', style: 'num', cell: (copy) => sinceText(copy.lastTransition, 'ago') }];
 const ACTIONS = { title: 'Actions', style: 'end', cell: workloadMenu };

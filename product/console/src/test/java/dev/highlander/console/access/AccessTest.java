@@ -34,7 +34,8 @@ class AccessTest {
     void open() throws IOException {
         access = Access.by(List.of(
                 TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), "# of March\n" + READS + "\n")),
-                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), Optional.empty(), false, null,
+                TokenFile.open(Role.OPERATE, Files.writeString(folder.resolve("operate"), OPERATES))), Optional.empty(),
+                false, null,
                 now::get);
     }
 
@@ -127,7 +128,8 @@ class AccessTest {
         X509Certificate certificate = (X509Certificate) CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
 
-        assertThat(access.caller("", "", Optional.of(certificate))).contains(new Caller("ops", Role.OPERATE, List.of()));
+        assertThat(access.caller("", "", Optional.of(certificate)))
+                .contains(new Caller("ops", Role.OPERATE, List.of()));
     }
 
     @Test

@@ -140,7 +140,8 @@ class SessionsTest {
     }
 
     private Access start(String server, String users) throws IOException {
-        Access access = Access.by(List.of(), Optional.of(Files.writeString(folder.resolve(server), users)), false, store,
+        Access access = Access.by(List.of(), Optional.of(Files.writeString(folder.resolve(server), users)), false,
+                store,
                 now::get);
         access.sync();
         return access;

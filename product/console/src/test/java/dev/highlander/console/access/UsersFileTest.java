@@ -85,7 +85,8 @@ class UsersFileTest {
 
     @Test
     void anEmptyFileAdmitsNobodyAndAMissingOneIsAnErrorOnlyAtTheStart() throws IOException {
-        assertThatThrownBy(() -> Access.by(List.of(), Optional.of(file), false, null, InstantSource.system())).hasMessageContaining("cannot be read");
+        assertThatThrownBy(() -> Access.by(List.of(), Optional.of(file), false, null, InstantSource.system()))
+                .hasMessageContaining("cannot be read");
         Access access = open("");
         assertThat(access.role("", "", Optional.empty())).isEmpty();
         Files.writeString(file, "ops operate " + OPS);
@@ -124,7 +125,8 @@ class UsersFileTest {
     @Test
     void aLineOfATokenFileIsOneTokenEvenIfItLooksLikeAUser() throws IOException {
         String line = "ci run " + TOKEN + " shop/a";
-        Access access = Access.by(List.of(TokenFile.open(Role.READ, Files.writeString(file, line))), Optional.empty(), false, null,
+        Access access = Access.by(List.of(TokenFile.open(Role.READ, Files.writeString(file, line))), Optional.empty(),
+                false, null,
                 InstantSource.system());
 
         assertThat(caller(access, line)).contains(new Caller("read token", Role.READ, List.of()));

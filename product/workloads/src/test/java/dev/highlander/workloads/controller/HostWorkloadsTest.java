@@ -187,7 +187,8 @@ class HostWorkloadsTest {
         Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "server: two")).withNewStatus().addNewCondition()
                 .withType("PodScheduled").withStatus("False").withMessage("1 node(s) " + scheduler).endCondition()
                 .endStatus().build();
-        assertThat(new PodFacts(pod).lastError()).contains("server two, which is drained, down").doesNotContain("node(s)");
+        assertThat(new PodFacts(pod).lastError()).contains("server two, which is drained, down")
+                .doesNotContain("node(s)");
     }
 
     @Test

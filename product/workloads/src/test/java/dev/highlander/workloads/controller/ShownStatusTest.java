@@ -29,7 +29,8 @@ class ShownStatusTest {
 
     @BeforeEach
     void start() {
-        cluster.apply(WorkloadKind.CRON_JOB, "c", "image: app, args: [c], schedule: '@yearly', backoffLimit: 0, activeDeadlineSeconds: 30");
+        cluster.apply(WorkloadKind.CRON_JOB, "c",
+                "image: app, args: [c], schedule: '@yearly', backoffLimit: 0, activeDeadlineSeconds: 30");
         cluster.lead();
         cluster.until("it is scheduled", () -> cluster.status("c").phase() == Phase.Scheduled);
     }
@@ -57,11 +58,13 @@ class ShownStatusTest {
         cluster.kubelet.silent(true);
         cluster.leader().orders().run(KEY);
         cluster.until("it has a pod", () -> !cluster.all(Pod.class).isEmpty() && "Waiting".equals(activity()));
-        assertThat(cluster.leader().queries().shownRuns(KEY)).map(RecordedRun::result).containsExactly(RunResult.Waiting);
+        assertThat(cluster.leader().queries().shownRuns(KEY)).map(RecordedRun::result)
+                .containsExactly(RunResult.Waiting);
 
         cluster.kubelet.silent(false);
         cluster.until("it runs", () -> activity().isEmpty());
-        assertThat(cluster.leader().queries().shownRuns(KEY)).map(RecordedRun::result).containsExactly(RunResult.Running);
+        assertThat(cluster.leader().queries().shownRuns(KEY)).map(RecordedRun::result)
+                .containsExactly(RunResult.Running);
 
         cluster.kubelet.slowToStop(true);
         cluster.leader().orders().stop(KEY, Optional.empty());

@@ -39,7 +39,9 @@ public record ObjectStatus(Finding finding, Figures figures) {
                     finding.ready(), true, "", Optional.empty()).status(figures, generation, previous, now);
         }
         // A suspension explains why nothing runs, but does not undo a failed run.
-        Finding found = fault.filter(cause -> finding.phase() != Phase.Suspended || cause.reason().equals(Reason.LastRunFailed.name())).map(finding::with).orElse(finding);
+        Finding found = fault.filter(
+                cause -> finding.phase() != Phase.Suspended || cause.reason().equals(Reason.LastRunFailed.name()))
+                .map(finding::with).orElse(finding);
         return plan.phase().map(phase -> phase == Phase.Stopping || phase == Phase.Replacing
                 ? new Finding(phase, plan.reason().name(), plan.message(), false, false, false, found.error(),
                         Optional.empty())
