@@ -184,8 +184,10 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
                 if (new MarkedObject(pod).workload().isPresent() && runName(pod).isEmpty()
                         && HostProgram.isIn(pod.getSpec()) && !StartClaim.isRequired(pod)) {
                     // Its replacement may have the same name.
-                    client.raw(ObjectName.of(pod).path(), "DELETE", new DeleteOptionsBuilder().withGracePeriodSeconds(0L)
-                            .withNewPreconditions().withUid(pod.getMetadata().getUid()).endPreconditions().build());
+                    client.raw(ObjectName.of(pod).path(), "DELETE",
+                            new DeleteOptionsBuilder().withGracePeriodSeconds(0L)
+                                    .withNewPreconditions().withUid(pod.getMetadata().getUid()).endPreconditions()
+                                    .build());
                 }
             }
         } catch (KubernetesClientException e) {
@@ -196,7 +198,8 @@ public record ServerMaintenance(KubernetesClient client, String self, ClockOffse
 
     private Server server(Node node, List<Node> nodes, Map<String, List<Pod>> pods) {
         String name = node.getMetadata().getName();
-        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, node, nodes)).toList();
+        List<Program> programs = pods.getOrDefault(name, List.of()).stream().map(pod -> program(pod, node, nodes))
+                .toList();
         Optional<Long> offset = name.equals(self) ? Optional.of(0L) : clocks.of(name).map(Duration::toMillis);
         return new Server(name, name.equals(self), state(node, programs), isUnschedulable(node), version(node), offset,
                 programs, readyStatus(node).equals("True") ? StartProblem.of(node) : "",

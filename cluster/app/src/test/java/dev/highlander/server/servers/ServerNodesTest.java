@@ -190,7 +190,8 @@ class ServerNodesTest {
 
         maintenance.remove("two", true);
 
-        assertThat(client.pods().inNamespace("default").list().getItems()).extracting(pod -> pod.getMetadata().getName())
+        assertThat(client.pods().inNamespace("default").list().getItems())
+                .extracting(pod -> pod.getMetadata().getName())
                 .containsExactly("backup-pod");
     }
 

@@ -273,7 +273,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
     public ControllersView controllers() {
         List<ControllersView.Controller> known = standbys.get();
         if (servers.isPresent() && clusterTrouble.get().isPresent()) {
-            known = known.stream().map(other -> new ControllersView.Controller(other.id(), "unknown", false, "")).toList();
+            known = known.stream().map(other -> new ControllersView.Controller(other.id(), "unknown", false, ""))
+                    .toList();
         }
         return ControllersView.of(this, known);
     }
@@ -340,7 +341,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
     public CompletionStage<Boolean> stepDown(Optional<String> successor) {
         boolean leads = controller.ownership().isPresent();
         List<String> candidates = controllers().controllers().stream()
-                .filter(other -> other.self() || other.role().equals("standby")).map(ControllersView.Controller::id).toList();
+                .filter(other -> other.self() || other.role().equals("standby")).map(ControllersView.Controller::id)
+                .toList();
         if (leads && servers.isPresent() && successor.isPresent() && !candidates.contains(successor.get())) {
             return CompletableFuture.failedFuture(new RefusedException(
                     successor.get() + " is no running standby; expected one of " + String.join(", ", candidates)));

@@ -216,7 +216,8 @@ public final class RunningController implements AutoCloseable {
         };
     }
 
-    private static Console console(HighlanderConfig config, ConsoleSettings settings, ControllerView view, ControllerOrders orders,
+    private static Console console(HighlanderConfig config, ConsoleSettings settings, ControllerView view,
+            ControllerOrders orders,
             HighlanderMetrics metrics, InstantSource clock) {
         try {
             return Console.start(settings, view, view, orders, metrics, clock);
@@ -349,9 +350,11 @@ public final class RunningController implements AutoCloseable {
         }
         LocalServer.SharedStore shared = server.sharedStore().get();
         if (server.control().isPresent()) {
-            ServerStandbys standbys = afterHandOver.add("server-standbys", new ServerStandbys(client, id, server.name()));
+            ServerStandbys standbys = afterHandOver.add("server-standbys",
+                    new ServerStandbys(client, id, server.name()));
             serverStandbys = standbys;
-            closing.add("controller-id", Periodic.start("controller-id", Duration.ofSeconds(1), time, standbys::announce));
+            closing.add("controller-id",
+                    Periodic.start("controller-id", Duration.ofSeconds(1), time, standbys::announce));
             notifications.watchDatabase(shared.outage());
             view.clockProblem(shared.clockSkew());
             problems.include(ServerProblem.CLOCK_SKEW, shared.clockSkew());

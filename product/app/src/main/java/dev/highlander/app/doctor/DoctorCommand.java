@@ -166,7 +166,8 @@ public final class DoctorCommand implements Callable<Integer> {
             try {
                 checkUsers(Configuration.load(followed.get(), Map.of()).config(), report);
             } catch (UserError _) {
-                report.add("users", Finding.skip("the config file cannot be loaded", "run `highlander validate` on it"));
+                report.add("users",
+                        Finding.skip("the config file cannot be loaded", "run `highlander validate` on it"));
             }
         }
     }

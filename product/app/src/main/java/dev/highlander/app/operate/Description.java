@@ -171,9 +171,11 @@ final class Description {
     }
 
     private void lastExit(JsonNode exit) {
-        field("Last exit", (exit.path("exitCode").asInt() < 0 ? "no code" : "code " + text(exit, "exitCode")) + " of pod " + text(exit, "pod") + " at "
-                + time(exit, "at", "an unknown time")
-                + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
+        field("Last exit",
+                (exit.path("exitCode").asInt() < 0 ? "no code" : "code " + text(exit, "exitCode")) + " of pod "
+                        + text(exit, "pod") + " at "
+                        + time(exit, "at", "an unknown time")
+                        + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
         JsonNode log = exit.path("log");
         for (int i = Math.max(0, log.size() - LOG_LINES); i < log.size(); i++) {
             out.println("  | " + Printable.line(COLOURS.matcher(log.path(i).asText()).replaceAll("")));

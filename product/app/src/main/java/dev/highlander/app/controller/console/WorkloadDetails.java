@@ -262,7 +262,9 @@ public final class WorkloadDetails {
         RecordedRun shown = ShownRuns.of(run.recorded(), Optional.of(state));
         boolean waits = shown.result() == RunResult.Waiting;
         // The later Jobs of a retried run have starts of their own.
-        Optional<Instant> start = run.name().equals(shown.name()) ? Timestamps.parse(shown.startedAt()) : job.startedAt();
+        Optional<Instant> start = run.name().equals(shown.name())
+                ? Timestamps.parse(shown.startedAt())
+                : job.startedAt();
         return new WorkloadDetail.Run(job.job(), job.scheduledAt(), waits ? Optional.empty() : start, job.finishedAt(),
                 waits ? shown.result().name() : job.result(), shown.message(), shown.result().name(),
                 shown.attemptCount(), shown.startedBy(), shown.stoppedBy());
