@@ -100,7 +100,7 @@ final class Authenticator {
     private BufferedResponse signOut(Request request, Response response) {
         if (!access.close(session(request))) {
             return BufferedResponse.error(503, "the sign-out could not be recorded, so other servers may still accept"
-                    + " this session, and so may this one after a restart; sign out again later");
+                    + " this session; this server has ended it, and keeps trying until it stops");
         }
         cookie(request, response, "", 0);
         return BufferedResponse.success(Map.of());

@@ -102,7 +102,7 @@ class OnCallPagesTest {
     void aSignOutThatIsNotRecordedSaysSo() {
         signOuts.down = true;
         browser.find("#leave").click();
-        shows("#said", "You are not signed out", "could not be recorded");
+        shows("#said", "not confirmed", "could not be recorded");
     }
 
     @Test

@@ -183,7 +183,7 @@ async function signOut() {
   try {
     await api('/api/session', { method: 'DELETE' });
   } catch (error) {
-    return toast(`You are not signed out: ${error.message}`, true);
+    return toast(`The sign-out is not confirmed: ${error.message}`, true);
   }
   location.reload(); // drops the data that the page holds
 }
