@@ -246,7 +246,7 @@ class TwoTeamsTest {
         Map<String, String> environment = ControllerPods.container(pod).getEnv().stream()
                 .filter(variable -> variable.getName().contains("TOKEN") || variable.getName().contains("USERS"))
                 .collect(Collectors.toMap(EnvVar::getName, variable -> root + variable.getValue()));
-        return ConsoleEntrance.settings(config("storageType: lease", environment), clock).access();
+        return ConsoleEntrance.settings(config("storageType: lease", environment), _ -> {}, clock).access();
     }
 
     private String token(String secret, String role) {
