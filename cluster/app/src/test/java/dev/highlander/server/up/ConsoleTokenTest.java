@@ -78,7 +78,8 @@ class ConsoleTokenTest {
         Path config = Files.writeString(folder.resolve("up.yaml"), "console: {" + console + "}\n");
         HighlanderConfig configured = new ConfigOptions().load(config, Map.of()).config();
         Map<String, String> flags = ConsoleToken.addTo(Map.of(), file, configured.console());
-        return ConsoleEntrance.settings(new ConfigOptions().load(config, flags).config(), _ -> {}, InstantSource.system())
+        return ConsoleEntrance
+                .settings(new ConfigOptions().load(config, flags).config(), _ -> {}, InstantSource.system())
                 .access();
     }
 
