@@ -78,9 +78,14 @@ record ConfigEntryReader(WorkloadKind kind, String path, String defaultNamespace
         Origin origin = new Origin.ConfigFile(entry.at());
         Optional<Workload> workload = new WorkloadValidator(entry, path, problems).validate(key, origin,
                 bound.get().spec());
-        if (workload.isPresent() && bound.get() instanceof ConfigEntry.SingleProcess process
-                && process.copies().isPresent()) {
-            return expand(workload.get(), process.copies().get(), entry);
+        if (workload.isPresent() && bound.get() instanceof ConfigEntry.SingleProcess process) {
+            if (process.copies().isPresent()) {
+                return expand(workload.get(), process.copies().get(), entry);
+            }
+            if (process.spec().maxUnavailable().isPresent()) {
+                refuse(entry, "maxUnavailable", "only for a process with `copies`; add those, or remove it");
+                return List.of();
+            }
         }
         return workload.stream().toList();
     }

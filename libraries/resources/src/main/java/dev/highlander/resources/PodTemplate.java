@@ -12,14 +12,17 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields that all kinds of workload share, most of which describe its pods.
@@ -147,10 +150,21 @@ public record PodTemplate(
         });
     }
 
+    /** A view, so that all copies share the entries of a large map. */
     private static Map<String, String> plus(Map<String, String> map, String key, String value) {
-        Map<String, String> more = new LinkedHashMap<>(map);
-        more.put(key, value);
-        return Collections.unmodifiableMap(more);
+        return new AbstractMap<>() {
+            @Override
+            public @Nullable String get(Object name) {
+                return key.equals(name) ? value : map.get(name);
+            }
+
+            @Override
+            public Set<Entry<String, String>> entrySet() {
+                Map<String, String> more = new LinkedHashMap<>(map);
+                more.put(key, value);
+                return Collections.unmodifiableMap(more).entrySet();
+            }
+        };
     }
 
     /** The only place that copies a template. An older constructor would compile here too, so SpecCopyTest checks it. */

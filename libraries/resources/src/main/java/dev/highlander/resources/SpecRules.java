@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,8 +72,7 @@ final class SpecRules {
             }
             case PersistentSpec persistent ->
                 checkHealth(template, persistent.healthCheckPath(), persistent.healthCheckPort());
-            case ProcessSpec ignored -> {
-            }
+            case ProcessSpec process -> checkProcess(process);
             case CronJobSpec cron -> checkRuns(cron);
         }
         if (fine) {
@@ -80,6 +80,28 @@ final class SpecRules {
                     .add(Problem.warning(at(warning.field()), path + "." + warning.field(), warning.message())));
         }
         return fine;
+    }
+
+    private void checkProcess(ProcessSpec process) {
+        if (!process.template().isPlainProcess()) {
+            String expected = "only for a host program, which has neither `image` nor `guard`; remove it";
+            if (process.stopAsGroup().orElse(false)) {
+                refuse("stopAsGroup", "true", expected);
+            }
+            if (process.stdin().orElse(false)) {
+                refuse("stdin", "true", expected + ", or set it on the container in `template`");
+            }
+        }
+        Duration delay = process.restartDelay().orElse(null);
+        if (delay == null) {
+            return;
+        }
+        if (delay.compareTo(Duration.ofSeconds(1)) < 0) {
+            refuse("restartDelay", Spans.format(delay), "expected at least `1s`");
+        } else if (!process.template().isHostProgram() && process.restartPolicy() != RestartPolicy.Never) {
+            refuse("restartDelay", Spans.format(delay), "with `restartPolicy: " + process.restartPolicy()
+                    + "` a container restarts in place, with Kubernetes' own delays; remove one of the two");
+        }
     }
 
     private void checkRuns(CronJobSpec cron) {

@@ -6,6 +6,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import dev.highlander.resources.internal.Copies;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import dev.highlander.resources.internal.config.WorkloadLists;
 import java.util.List;
@@ -35,6 +36,13 @@ class CopiesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             processes: [{name: w, copies: 0, ~}]                                             | [0].copies: found `0`
+            processes: [{name: w, maxUnavailable: 2, ~}]                                     | only for a process with `copies`
+            processes: [{name: w, copies: 4, maxUnavailable: 0, ~}]                          | a percentage such as `25%`
+            processes: [{name: w, copies: 4, maxUnavailable: 101%, ~}]                       | found `101%`
+            processes: [{name: w, restartDelay: 100ms, ~}]                                   | expected at least `1s`
+            processes: [{name: w, image: i, restartDelay: 5s, restartPolicy: Always}]        | Kubernetes' own delays
+            processes: [{name: w, image: i, stopAsGroup: true}]                              | only for a host program
+            processes: [{name: w, image: i, stdin: true}]                                    | only for a host program
             processes: [{name: w, copies: 101, ~}]                                           | [0].copies: found `101`
             processes: [{name: w, copies: 9, ~, workingDir: srv}]                            | [0].workingDir
             processes: [{name: w, copies: 9, ~, env: {HIGHLANDER_COPY: '1'}}]                | remove that from `env`
@@ -57,6 +65,16 @@ class CopiesTest {
     void aProblemIsReportedOnceForItsEntry(String lists, String problem) {
         List<Workload> _ = read(lists.replace("~", "command: [a]"));
         assertThat(problems.list()).singleElement().asString().contains(problem);
+    }
+
+    @Test
+    void eachCopyCountsAgainstTheLimitOfValuesAndOnlyItsEntryIsRefused() {
+        String env = IntStream.range(0, 1500).mapToObj(i -> "V" + i + ": x").collect(Collectors.joining(", ", "{", "}"));
+        List<Workload> workloads = read("processes: [{name: a, copies: 100, command: [a], env: &env " + env
+                + "}, {name: b, copies: 100, command: [b], env: *env}]");
+
+        assertThat(problems.list()).singleElement().asString().contains("[1].copies", "at most 200000 values");
+        assertThat(workloads).filteredOn(workload -> !Refusal.of(workload).isEmpty()).hasSize(100);
     }
 
     @Test

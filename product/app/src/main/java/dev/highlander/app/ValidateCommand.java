@@ -18,6 +18,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import dev.highlander.resources.internal.config.IncludeFolder;
+import dev.highlander.workloads.controller.LocalEnvFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +89,7 @@ final class ValidateCommand implements Runnable {
                     ? loadAlone(installed)
                     : loadWith(with, String.valueOf(installed.getFileName()));
             Configuration.rejectRefused("the configuration", loaded.config().workloads(), loaded.warnings());
+            checkEnvFiles(loaded, installed);
             loaded.warnings().forEach(spec.commandLine().getErr()::println);
             limits.warnings(loaded.config().workloads()).forEach(spec.commandLine().getErr()::println);
             loaded.truncation().map(Truncation::problem)
@@ -97,6 +99,17 @@ final class ValidateCommand implements Runnable {
                                     + ". Until then no workload is removed, and a reload that would remove one is rejected")));
             spec.commandLine().getOut().println(file + " can be used: " + ConfigSummary.of(loaded.config()));
             printNextTimes(loaded.config().workloads());
+        }
+    }
+
+    /** With {@code --with}, another app's file of variables does not count. */
+    private void checkEnvFiles(LoadedConfig loaded, Path installed) {
+        List<Workload> own = loaded.files().all().stream()
+                .filter(each -> with == null || installed.endsWith(each.name()))
+                .flatMap(each -> each.workloads().stream()).toList();
+        List<String> problems = LocalEnvFiles.problems(own);
+        if (!problems.isEmpty()) {
+            throw new UserError(String.join("\n", problems));
         }
     }
 

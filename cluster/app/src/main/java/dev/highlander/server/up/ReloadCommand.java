@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -38,8 +39,9 @@ import picocli.CommandLine.Spec;
         "", "Examples:",
         "  highlander reload",
         "  highlander reload shop.yaml            succeeds even if another app's file is outdated here",
+        "  highlander reload shop.yaml --wait     fails unless the app's workers then work",
         "  highlander reload --force shop.yaml    replaces what other servers have saved of this file", "",
-        "Exit code 0 once they are in force, 1 for a conflict or a timeout, 2 for invalid files or if up does not run."})
+        "Exit code 0 once they are in force, 1 for a conflict, a timeout or a worker that fails --wait, 2 for invalid files or if up does not run."})
 final class ReloadCommand implements Callable<Integer> {
     /** After the timeout, so that the response can say what it has waited for. */
     private static final Duration RESPONSE_GRACE = Duration.ofSeconds(5);
@@ -50,8 +52,12 @@ final class ReloadCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Among several servers, save these files even if this server has missed a deployment of them.")
     boolean force;
 
-    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait for the database, the leader, and other servers' copies. Default: 30s.")
-    String timeout = "30s";
+    @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait for the database, the leader, and other servers' copies. Default: 30s, or 10m with --wait.")
+    @Nullable
+    String timeout;
+
+    @Option(names = "--wait", description = "Also wait until the workers of these files are ready, except suspended ones. A failure shows its cause and the program's last lines.")
+    boolean wait;
 
     @Option(names = "--data-dir", paramLabel = "DIR", description = "The data directory of up. Default: that of the systemd unit if only that runs, else ~/.highlander.")
     @Nullable
@@ -62,7 +68,7 @@ final class ReloadCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Duration limit = Spans.parse(timeout).orElseThrow(
+        Duration limit = Spans.parse(timeout()).orElseThrow(
                 () -> new UserError("--timeout: found `" + timeout + "`, expected a duration such as `90s` or `5m`"));
         if (force && files.isEmpty()) {
             throw new UserError("--force can undo other servers' deployments, so name each FILE that it is to save");
@@ -74,7 +80,7 @@ final class ReloadCommand implements Callable<Integer> {
         List<Future<Optional<Response>>> exchanges = new ArrayList<>();
         for (Path socket : sockets(directory)) {
             FutureTask<Optional<Response>> exchange = new FutureTask<>(
-                    () -> ReloadSocket.send(socket, new Request(names, force, limit.toMillis())));
+                    () -> ReloadSocket.send(socket, new Request(names, force, limit.toMillis(), wait)));
             Thread.ofVirtual().name("reload-request").start(exchange);
             exchanges.add(exchange);
         }
@@ -89,6 +95,10 @@ final class ReloadCommand implements Callable<Integer> {
         worst.out().forEach(line -> spec.commandLine().getOut().println(Printable.text(line)));
         worst.err().forEach(line -> spec.commandLine().getErr().println(Printable.text(line)));
         return worst.exitCode();
+    }
+
+    private String timeout() {
+        return Objects.requireNonNullElse(timeout, wait ? "10m" : "30s");
     }
 
     private Path directory() {
@@ -121,7 +131,7 @@ final class ReloadCommand implements Callable<Integer> {
         try {
             return exchange.get(limit.plus(RESPONSE_GRACE).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-            failure = "up has not responded within " + timeout;
+            failure = "up has not responded within " + timeout();
         } catch (ExecutionException e) {
             failure = "up has not responded: " + e.getMessage();
         } finally {

@@ -77,8 +77,44 @@ class CopiesAndSignalsTest {
                 "default/worker-2 is ready");
         assertThat(folder.resolve("copy-1")).hasContent("started\nHUP\nstarted");
         assertThat(folder.resolve("other")).hasContent("started");
-        assertThat(highlander("logs", "worker").err())
+        assertThat(highlander("describe", "worker").err())
                 .contains("choose one of the copies default/worker-1, default/worker-2");
+    }
+
+    @Test
+    void anAppHasOneNameAndABrokenReleaseOrEnvFileLeavesItWorking() throws IOException {
+        Path config = folder.resolve("up.yaml");
+        Path env = Files.writeString(folder.resolve("env"), "A=1\n");
+        String base = Files.readString(config);
+        String queue = "  processes:\n    - {name: queue, namespace: shop, copies: 2, envFile: " + env
+                + ", restartPolicy: Always, restartDelay: 1h, command: [sh, -c, 'echo copy $HIGHLANDER_COPY; PROGRAM']}\n";
+        Files.writeString(config, base.replace("  processes:\n", queue.replace("PROGRAM", "exec sleep 7129")));
+        assertThat(reload("--wait").out()).contains("shop/queue-2 is ready");
+        assertThat(highlander("workloads", "queue", "-o", "name").out().lines()).containsExactly("shop/queue-1", "shop/queue-2");
+        assertThat(highlander("logs", "queue").out()).isEqualTo("queue-1 | copy 1\nqueue-2 | copy 2\n");
+        assertThat(highlander("logs", "shop/*").out()).isEqualTo("queue-1 | copy 1\nqueue-2 | copy 2\n");
+
+        Files.writeString(env, "export A=2\n");
+        String problem = "envFile " + env + ", line 1";
+        assertThat(highlander("restart", "shop/*").err()).contains("was not restarted: " + problem);
+        assertThat(RunningWorld.command("validate", config.toString()).err()).contains(problem);
+        Files.writeString(config, base.replace("  processes:\n", queue.replace("PROGRAM", "exit 3")));
+        assertThat(reload().err()).contains("rejected", problem);
+
+        Files.writeString(env, "A=2\n");
+        Printed broken = reload("--wait");
+        assertThat(broken.code()).isOne();
+        assertThat(broken.err()).contains("shop/queue-1 has failed", "shop/queue-2 keeps its old program until queue-1 works");
+        await().until(() -> highlander("describe", "queue-1").out().contains("Next start:"));
+        assertThat(highlander("workloads", "queue-2").out()).containsPattern("Running +yes .*keeps its old program");
+
+        assertThat(highlander("suspend", "shop/*", "--wait").out()).contains("queue-1 has stopped", "queue-2 has stopped");
+    }
+
+    private Printed reload(String... options) {
+        List<String> line = new ArrayList<>(List.of("reload", "--data-dir", folder.resolve("data").toString()));
+        line.addAll(List.of(options));
+        return RunningWorld.command(line.toArray(String[]::new));
     }
 
     @Test

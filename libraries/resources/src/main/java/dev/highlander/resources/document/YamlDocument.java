@@ -94,7 +94,7 @@ public final class YamlDocument {
             problems.add(Problem.missing(
                     e.getProblemMark().map(mark -> at(source, mark)).orElseGet(() -> Location.of(source)), "",
                     "this is not valid YAML: " + (isAboutAlias(e) ? "malformed alias" : e.getProblem()))
-                    .hinting(hint(e)));
+                    .hinting(text.contains("\u00A0") ? Optional.of(noBreakSpaceHint(text)) : hint(e)));
             return List.of();
         } catch (YamlEngineException e) {
             problems.add(Problem.missing(Location.of(source), "", "this is not valid YAML: " + e.getMessage()));
@@ -106,6 +106,12 @@ public final class YamlDocument {
     /** The parser's message then quotes a part of the value, which may be a password that begins with a star. */
     private static boolean isAboutAlias(MarkedYamlEngineException error) {
         return String.valueOf(error.getContext()).contains("alias");
+    }
+
+    /** Text that was copied from a web page has them, and YAML does not take them for spaces. */
+    private static String noBreakSpaceHint(String text) {
+        long line = text.substring(0, text.indexOf('\u00A0') + 1).lines().count();
+        return "line " + line + " has a no-break space; outside a quoted value, replace each by an ordinary space";
     }
 
     /** The usual cause of a syntax error is a value that needs quotes, such as a schedule or a shell command. */

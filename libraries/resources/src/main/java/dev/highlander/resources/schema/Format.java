@@ -58,8 +58,10 @@ public enum Format {
     /** A time zone of the IANA database. */
     TIME_ZONE("^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$", 64, "expected a time zone such as `Europe/Berlin` or `Etc/UTC`",
             text -> ZoneId.getAvailableZoneIds().contains(text)),
+    /** A positive number of things, or a share of them. */
+    COUNT_OR_PERCENT("^([1-9][0-9]?|100)%?$", 4, "expected a number from 1 to 100, or a percentage such as `25%`"),
     /** An absolute file path. */
-    ABSOLUTE_PATH("^/[^:\\x00]*$", 1024, "expected an absolute path without `:`",
+    ABSOLUTE_PATH("^/[^:\\x00]*$", 1024, "expected an absolute path without `:` or `..`",
             text -> !("/" + text + "/").contains("/../")),
     /** The path part of a URL. */
     URL_PATH("^/[^\\s]*$", 1024, "expected a path such as `/healthz`"),

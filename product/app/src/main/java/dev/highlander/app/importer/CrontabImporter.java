@@ -29,7 +29,7 @@ final class CrontabImporter {
     /** Cronie's option before a command, which mails the output only after a failure. */
     private static final Pattern MAIL_ON_FAILURE = Pattern.compile("^-n\\s+");
     /** The JVM's name for a user ID without an account. */
-    private static final String NO_ACCOUNT = "?";
+    static final String NO_ACCOUNT = "?";
     private static final int MAX_LINE_LENGTH = 8192;
     /** Cron does not catch up after an outage. This still lets a run start after a change of leaders. */
     private static final int STARTING_DEADLINE_SECONDS = 300;
@@ -193,6 +193,13 @@ final class CrontabImporter {
     private void add(Location at, WorkloadKind kind, CrontabCommand command, ObjectNode spec) throws NotImportable {
         String name = unique(hostNames.getOrDefault(at.line(), command.name()));
         jobs.add(at, kind, spec.objectNode().put("name", name), spec);
+        if (Redirections.hideErrors(command.text())) {
+            jobs.note(Redirections.WARNING, name);
+        }
+        if (settings.failover() && kind == WorkloadKind.CRON_JOB) {
+            jobs.note("warning: with `concurrencyPolicy: Allow`, as under cron, a run holds no lease, so one on a lost server may"
+                    + " overlap with the next; remove that line where runs must not overlap", name);
+        }
     }
 
     private CrontabCommand command(Location at, String field) throws NotImportable {

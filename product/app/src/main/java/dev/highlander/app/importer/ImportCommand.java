@@ -104,7 +104,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--system", description = "The crontab has a user column. Default for etc/crontab and files in cron.d.")
     boolean system;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "The crontab is this user's, and its jobs run as that user. Default for a file under spool/cron: its name.")
+    @Option(names = "--user", paramLabel = "NAME", description = "The crontab is this user's, and its jobs run as that user. Default for a file under spool/cron: its name. For supervisord, the user of programs that have none; by default your own.")
     @Nullable
     String user;
 
@@ -184,7 +184,7 @@ public final class ImportCommand implements Callable<Integer> {
         if (!host) {
             throw new UserError(name(file) + " is a file of supervisord, whose programs are host programs; add --host");
         }
-        for (String option : List.of("--system", "--user", "--accounts", "--time-zone")) {
+        for (String option : List.of("--system", "--accounts", "--time-zone")) {
             if (isGiven(option)) {
                 throw new UserError(
                         option + " is for a crontab, but " + name(file) + " is a file of supervisord; leave it out");
@@ -193,7 +193,10 @@ public final class ImportCommand implements Callable<Integer> {
         IniFile ini = new IniFile();
         ini.read(name(file), text, isStandardInput(file) ? null : file.toAbsolutePath().normalize().getParent());
         new SupervisordIncludes(ImportCommand::read, jobs).addTo(ini);
-        new SupervisordImporter(failover, Objects.requireNonNullElse(server, ""), jobs).read(ini);
+        SupervisordImporter.DefaultUser defaultUser = user == null
+                ? new SupervisordImporter.DefaultUser(System.getProperty("user.name"), "your account; if supervisord runs as another, pass --user")
+                : new SupervisordImporter.DefaultUser(user, "as --user says");
+        new SupervisordImporter(defaultUser, failover, Objects.requireNonNullElse(server, ""), jobs).read(ini);
     }
 
     private void importCrontab(String text, ImportedJobs jobs) {

@@ -17,17 +17,23 @@ import dev.highlander.resources.internal.Refusal;
 import dev.highlander.workloads.injected.manifest.KubectlYaml;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The result of an import: the jobs as YAML, and what could not be kept. Each job is checked as a controller would check it. */
 final class ImportedJobs {
     /** The most that a config file may hold. Each job repeats a crontab's variables, so the result can be far larger than the input. */
     private static final int MAX_CHARACTERS = 1 << 20;
+
+    private static final int MAX_NOTED = 20;
+    private static final Pattern SECRET_NAME = Pattern.compile("(?i)PASS(WORD|WD|PHRASE)?(_|$)|_PWD$|SECRET|TOKEN|(^|_|API)KEY$|CREDENTIAL");
+    private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/@:\\s]{0,200}+:[^/@\\s]{1,500}+@");
 
     /** The values of {@code --output}. */
     enum Form {
@@ -40,6 +46,8 @@ final class ImportedJobs {
     private final StringBuilder processes = new StringBuilder();
     private final Set<WorkloadKey> keys = new HashSet<>();
     private final Set<String> messages = new LinkedHashSet<>();
+    /** By the text of a note, what it applies to. */
+    private final Map<String, Set<String>> notes = new LinkedHashMap<>();
     /** The comments above the next job. */
     private final StringBuilder comments = new StringBuilder();
     private int count;
@@ -59,6 +67,7 @@ final class ImportedJobs {
         String origin = comments.isEmpty() ? "# from line " + at.line() + "\n" : comments.toString();
         comments.setLength(0);
         notifiesOfOutput |= spec.has("notifyOnOutput");
+        notePasswords(spec.path("env"));
         StringBuilder yaml = kind == WorkloadKind.PROCESS ? processes : cronJobs;
         if (form == Form.config) {
             ObjectNode entry = metadata.deepCopy().retain("name", "namespace");
@@ -89,6 +98,21 @@ final class ImportedJobs {
         messages.add(place(at) + ": warning: " + message);
     }
 
+    /** Reports what applies to many things in one line, which ends with their names. */
+    void note(String message, String thing) {
+        notes.computeIfAbsent(message, _ -> new LinkedHashSet<>()).add(thing);
+    }
+
+    private void notePasswords(JsonNode env) {
+        for (Map.Entry<String, JsonNode> variable : env.properties()) {
+            String value = variable.getValue().asText();
+            if (!value.isEmpty() && (SECRET_NAME.matcher(variable.getKey()).find() || URL_WITH_PASSWORD.matcher(value).find())) {
+                note("warning: `env` is no place for a password, because it is stored with the workload;"
+                        + " move these to an `envFile`, or for a container to a Secret", variable.getKey());
+            }
+        }
+    }
+
     void leaveOut(Location at, NotImportable cause) {
         leftOut++;
         messages.add(place(at) + ": not imported: " + cause.getMessage());
@@ -108,7 +132,11 @@ final class ImportedJobs {
     }
 
     List<String> messages() {
-        return List.copyOf(messages);
+        List<String> lines = new ArrayList<>(messages);
+        notes.forEach((message, things) -> lines.add(message + ": "
+                + things.stream().limit(MAX_NOTED).collect(Collectors.joining(", "))
+                + (things.size() > MAX_NOTED ? " and " + (things.size() - MAX_NOTED) + " more" : "")));
+        return lines;
     }
 
     boolean notifiesOfOutput() {
@@ -139,7 +167,7 @@ final class ImportedJobs {
     }
 
     private static String flowScalar(String word) {
-        if (word.matches("-[a-z]+|/[-\\w./]*")) {
+        if (word.matches("-[a-z]+|--[-a-z]+=[A-Z]+|/[-\\w./]*")) {
             return word;
         }
         return word.contains("\"") || word.contains("\\") ? "'" + word.replace("'", "''") + "'" : '"' + word + '"';

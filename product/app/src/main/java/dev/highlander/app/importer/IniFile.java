@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IniFile {
     private static final String DEFAULTS = "DEFAULT";
+    private static final int MAX_EXPANDED_CHARACTERS = 4 << 20;
     private static final Pattern HEADER = Pattern.compile("\\[(.+)]", Pattern.DOTALL);
 
     /** {@code here} is the directory of its file; null for standard input. */
@@ -74,6 +75,26 @@ final class IniFile {
         if (section != null && key != null) {
             section.settings.put(key, new Setting(keyAt, strip(value.toString()), here));
         }
+    }
+
+    /** Refuses files whose shared settings make too much work, because each section gets those of {@code [DEFAULT]} and of the daemon. */
+    void checkSize(Section daemon) {
+        long shared = sizeOf(sections.get(DEFAULTS)) + sizeOf(daemon);
+        if (shared * sections.size() > MAX_EXPANDED_CHARACTERS) {
+            throw new UserError("[DEFAULT] and [supervisord] have " + shared + " characters for each of " + sections.size()
+                    + " sections, which is more than 4 MiB together; import the programs in parts");
+        }
+    }
+
+    private static long sizeOf(@Nullable Section section) {
+        return section == null
+                ? 0
+                : section.settings.entrySet().stream()
+                        .mapToLong(setting -> setting.getKey().length() + setting.getValue().value.length()).sum();
+    }
+
+    boolean has(String name) {
+        return sections.containsKey(name);
     }
 
     /** The sections in the order of their first appearance, each with the settings of {@code [DEFAULT]}. */

@@ -2,6 +2,7 @@ package dev.highlander.app.importer;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.internal.Copies;
@@ -20,14 +21,23 @@ final class SupervisordImporter {
             "(?m)^[\\h]*+\\[((program|group|eventlistener|fcgi-program|rpcinterface):|(supervisord|supervisorctl|include|unix_http_server|inet_http_server)])");
     private static final Set<String> DAEMON_KEYS = Set.of("environment", "user", "directory", "umask");
 
+    /** Each may have cost much, and adds nothing to the result, whose size is limited. */
+    private static final int MAX_LEFT_OUT = 200;
+    private static final Set<String> HARMLESS_KEYS = Set.of("redirect_stderr", "killasgroup", "process_name");
+
+    private final DefaultUser defaultUser;
     private final boolean failover;
     private final String server;
     private final ImportedJobs jobs;
     /** By the name of a program, the groups that list it. */
     private final Map<String, List<String>> groups = new HashMap<>();
 
+    /** The account of programs for which the files name none, and where it comes from, for people. */
+    record DefaultUser(String name, String source) {}
+
     /** {@code server} may be empty. */
-    SupervisordImporter(boolean failover, String server, ImportedJobs jobs) {
+    SupervisordImporter(DefaultUser defaultUser, boolean failover, String server, ImportedJobs jobs) {
+        this.defaultUser = defaultUser;
         this.failover = failover;
         this.server = server;
         this.jobs = jobs;
@@ -40,6 +50,7 @@ final class SupervisordImporter {
     void read(IniFile ini) {
         IniFile.Section daemon = Objects.requireNonNullElse(ini.section("supervisord"),
                 new IniFile.Section("supervisord", Location.of(""), Map.of()));
+        ini.checkSize(daemon);
         ini.sections().stream().filter(section -> section.name().startsWith("group:"))
                 .forEach(group -> readGroup(group, ini));
         for (IniFile.Section section : ini.sections()) {
@@ -56,20 +67,24 @@ final class SupervisordImporter {
                 }
             } catch (NotImportable e) {
                 jobs.leaveOut(section.at(), new NotImportable("[" + section.name() + "]: " + e.getMessage()));
+                if (jobs.leftOut() > MAX_LEFT_OUT) {
+                    throw new UserError("more than " + MAX_LEFT_OUT + " sections cannot be imported; correct them, such as "
+                            + section.at() + ": " + e.getMessage());
+                }
             }
         }
     }
 
     private void readGroup(IniFile.Section group, IniFile ini) {
         jobs.warn(group.at(),
-                "[" + group.name() + "] is dropped: its programs keep their own names, and an order can name several");
+                "[" + group.name() + "] is dropped; to address its programs as 'NAME/*', import them with --namespace NAME");
         dropKeys(group, Set.of("programs"));
         IniFile.Setting programs = group.settings().get("programs");
         for (String listed : programs == null ? new String[0] : programs.value().split(",", -1)) {
             String program = listed.strip();
             groups.computeIfAbsent("program:" + program, _ -> new ArrayList<>())
                     .add(group.name().substring("group:".length()).strip());
-            if (ini.section("program:" + program) == null && ini.section("fcgi-program:" + program) == null) {
+            if (!ini.has("program:" + program) && !ini.has("fcgi-program:" + program)) {
                 jobs.warn(group.at(), "[" + group.name() + "] lists `" + program + "`, which these files do not have");
             }
         }
@@ -86,7 +101,7 @@ final class SupervisordImporter {
         if (!program.startsAutomatically()) {
             throw new NotImportable(
                     "it has autostart=false, and a process would start at once; declare a job with `schedule: \"@manual\"`,"
-                            + " or a process with `suspend: true`");
+                            + " which `highlander run` starts and `highlander stop` ends");
         }
         String name = program.name().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^-|-$", "");
         int count = program.count();
@@ -116,6 +131,16 @@ final class SupervisordImporter {
             warn(program, "uses supervisord's variables or host name, which a shell now expands at each start;"
                     + " put variables other than PATH, HOME and USER into an `envFile`");
         }
+        if (!section.settings().containsKey("user")) {
+            DefaultUser user = program.user().isEmpty() ? defaultUser : new DefaultUser(program.user(), "the user of [supervisord]");
+            jobs.note("these name no user, and will run as " + user.name() + ", " + user.source(), name);
+        }
+        if (program.ignoresDaemonUmask()) {
+            jobs.note("warning: the umask of [supervisord] is wider than 022, and is not taken; if these need it, give them a `umask`", name);
+        }
+        if (Redirections.hideErrors(process.command()) && process.command().matches("(?s)\\S*sh\\s.*")) {
+            jobs.note(Redirections.WARNING, name);
+        }
         dropKeys(section, SupervisordProgram.KEYS);
     }
 
@@ -126,7 +151,7 @@ final class SupervisordImporter {
             spec.put("copies", copies);
         }
         process.addTo(spec);
-        boolean startsAtBoot = program.addSettingsTo(spec);
+        boolean startsAtBoot = program.addSettingsTo(spec, defaultUser.name());
         if (failover) {
             spec.put("failover", true);
         } else if (startsAtBoot) {
@@ -149,28 +174,33 @@ final class SupervisordImporter {
     /** No value is shown, because it may be a password. */
     private void dropKeys(IniFile.Section section, Set<String> kept) {
         section.settings().forEach((key, setting) -> {
-            if (!kept.contains(key)) {
-                boolean ofProgram = section.name().startsWith("program:") || section.name().startsWith("group:");
-                jobs.warn(setting.at(), "`" + key + "` of [" + section.name() + "] is dropped"
-                        + (ofProgram ? ": " + whyDropped(key) : ""));
+            if (kept.contains(key)) {
+                return;
+            }
+            boolean ofProgram = section.name().startsWith("program:") || section.name().startsWith("group:");
+            if (ofProgram && !isHarmless(key)) {
+                jobs.warn(setting.at(), "`" + key + "` of [" + section.name() + "] is dropped: " + whyDropped(key));
+            } else {
+                jobs.note("output goes to `highlander logs`, and these settings are not needed",
+                        ofProgram ? key : "[" + section.name() + "]");
             }
         });
+        if (section.name().equals("supervisord") && section.settings().containsKey("minfds")) {
+            jobs.warn(section.at(), "`minfds` is dropped; a program that needs it gets the prefix `prlimit, --nofile=N`");
+        }
+    }
+
+    private static boolean isHarmless(String key) {
+        return key.startsWith("stdout_") || key.startsWith("stderr_") || HARMLESS_KEYS.contains(key);
     }
 
     private static String whyDropped(String key) {
-        if (key.startsWith("stdout_") || key.startsWith("stderr_") || key.equals("redirect_stderr")) {
-            return "both output streams go to `highlander logs`";
-        }
         return switch (key) {
             case "priority" ->
                 "programs start and stop in no order; leave databases and brokers to systemd, which stops them last";
             case "startsecs" -> "a program counts as started when it runs; a `readinessProbe` can delay that";
-            case "startretries" -> "a program that fails is started again without a limit, after growing pauses";
+            case "startretries" -> "a program that fails is started again every second, without a limit";
             case "exitcodes" -> "only 0 is a success; a `script` can turn another code into 0";
-            case "stopasgroup" ->
-                "the stop signal passes through shells, and reaches a program's children after its exit";
-            case "killasgroup" -> "all of a program's processes are always killed after the grace period";
-            case "process_name" -> "a workload is named after its section";
             default -> "it has no equivalent";
         };
     }

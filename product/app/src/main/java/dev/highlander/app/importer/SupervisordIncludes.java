@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the files of an {@code [include]} section. As in supervisord, an included file cannot include others. */
 final class SupervisordIncludes {
-    private static final int MAX_PATHS = 10_000;
+    private static final int MAX_PATHS = 100_000;
     private static final int MAX_CHARACTERS = 1 << 20;
 
     private final Function<Path, String> reader;
     private final ImportedJobs jobs;
     private int characters;
+    /** How many paths all patterns together have looked at. */
+    private int paths;
 
     SupervisordIncludes(Function<Path, String> reader, ImportedJobs jobs) {
         this.reader = reader;
@@ -75,29 +77,34 @@ final class SupervisordIncludes {
     }
 
     /** The regular files that match, sorted. As in Python, a wildcard matches no leading dot, and braces are no wildcard. */
-    private static List<Path> glob(Path base, String pattern) throws IOException, NotImportable {
-        List<Path> paths = List.of(pattern.startsWith("/") ? Path.of("/") : base);
+    private List<Path> glob(Path base, String pattern) throws IOException {
+        List<Path> found = List.of(pattern.startsWith("/") ? Path.of("/") : base);
         for (String part : pattern.split("/", -1)) {
             List<Path> next = new ArrayList<>();
-            for (Path path : paths) {
+            for (Path path : found) {
+ countPath();
                 if (part.chars().noneMatch(c -> c == '*' || c == '?' || c == '[')) {
                     next.add(path.resolve(part));
                 } else if (Files.isDirectory(path)) {
                     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path,
                             part.replaceAll("[{}\\\\]", "\\\\$0"))) {
                         for (Path entry : entries) {
+ countPath();
                             if (part.startsWith(".") || !String.valueOf(entry.getFileName()).startsWith(".")) {
                                 next.add(entry);
                             }
                         }
                     }
                 }
-                if (next.size() > MAX_PATHS) {
-                    throw new NotImportable("[include] matches more than " + MAX_PATHS + " paths with " + pattern);
-                }
             }
-            paths = next;
+            found = next;
         }
-        return paths.stream().filter(Files::isRegularFile).sorted().toList();
+        return found.stream().filter(Files::isRegularFile).sorted().toList();
+    }
+
+    private void countPath() {
+        if (++paths > MAX_PATHS) {
+            throw new UserError("the patterns of [include] cover more than " + MAX_PATHS + " paths together; import the files one by one");
+        }
     }
 }

@@ -22,7 +22,7 @@ record SupervisordProcess(String command, Map<String, String> environment, Strin
         return SupervisordText.hasReferences(command + directory + environment.values());
     }
 
-    /** Adds command, directory and variables to a spec. A shell prepares what no field can say, and replaces itself by the program. */
+    /** Adds command, directory and variables to a spec. A shell prepares what no field can say, and replaces itself by the program. As under supervisord, SIGPIPE is ignored. */
     void addTo(ObjectNode spec) throws NotImportable {
         List<SupervisordText.Word> words = SupervisordText.words(command);
         if (words.isEmpty()) {
@@ -33,11 +33,14 @@ record SupervisordProcess(String command, Map<String, String> environment, Strin
         Set<String> names = new HashSet<>(environment.keySet());
         names.add(Copies.VARIABLE);
         Dollars dollars = new Dollars(names);
-        boolean direct = steps.isEmpty() && !SupervisordText.hasReferences(command);
+        // env would take a program with `=` in its name for a variable, and one with a leading `-` for an option.
+        boolean direct = steps.isEmpty() && !SupervisordText.hasReferences(command)
+                && words.getFirst().text().matches("[^-=][^=]*");
+        steps.add("trap '' PIPE");
         steps.add(words.stream().map(SupervisordText.Word::forShell).collect(Collectors.joining(" ", "exec ", "")));
         String line = String.join("; ", steps);
         if (direct && words.stream().noneMatch(word -> Dollars.needScript(word.text()))) {
-            ArrayNode array = spec.putArray("command");
+            ArrayNode array = spec.putArray("command").add("/usr/bin/env").add("--ignore-signal=PIPE");
             words.forEach(word -> array.add(dollars.escape(word.text())));
         } else if (Dollars.needScript(line)) {
             dollars.putScript(spec, "/bin/sh", direct ? List.of(line) : List.of("set -f", line));

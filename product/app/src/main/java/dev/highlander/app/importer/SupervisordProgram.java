@@ -3,8 +3,10 @@ package dev.highlander.app.importer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.internal.StopSignals;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -20,13 +22,12 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
     /** The keys that are translated. */
     static final Set<String> KEYS = Set.of("command", "directory", "environment", "user", "umask", "autostart",
             "autorestart",
-            "numprocs", "numprocs_start", "stopsignal", "stopwaitsecs");
+            "numprocs", "numprocs_start", "stopsignal", "stopwaitsecs", "stopasgroup");
 
+    private static final int USUAL_UMASK = 022;
     private static final Set<String> TRUE = Set.of("true", "yes", "on", "1");
     private static final Set<String> FALSE = Set.of("false", "no", "off", "0");
-    private static final Map<String, String> SIGNAL_NUMBERS = Map.of("1", "HUP", "2", "INT", "3", "QUIT", "9", "KILL",
-            "10", "USR1",
-            "12", "USR2", "15", "TERM");
+    private static final Map<String, String> SIGNAL_NUMBERS = Map.of("1", "HUP", "2", "INT", "3", "QUIT", "6", "ABRT", "9", "KILL", "10", "USR1", "12", "USR2", "15", "TERM");
 
     String name() {
         return section.name().substring("program:".length()).strip();
@@ -54,8 +55,7 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
         Map<String, Object> values = names();
         values.put("process_num", number);
         values.put("numprocs", count());
-        Map<String, String> environment = new LinkedHashMap<>(
-                SupervisordText.variables(expand(daemon, "environment", "", Map.of())));
+        Map<String, String> environment = daemonVariables();
         environment.forEach((name, value) -> values.put("ENV_" + name, value));
         environment.putAll(SupervisordText.variables(expand(section, "environment", "", values)));
         // The command and the directory see the program's own variables, which the shell has exported by then.
@@ -63,19 +63,50 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
                 SupervisordText.hasReferences(value) ? SupervisordText.variable(name) : value));
 
         String directory = hasDirectory() ? expand(section, "directory", ofDaemon("directory"), values) : "/";
+        if (directory.startsWith("\"") || directory.startsWith("'")) {
+            throw new NotImportable("`directory` is in quotes, which supervisord takes as part of the name; remove them");
+        }
         if (!directory.startsWith("/") && !SupervisordText.hasReferences(directory)) {
             throw new NotImportable("`directory` is `" + directory
                     + "`, which depends on where supervisord was started; write an absolute path");
         }
-        return new SupervisordProcess(expand(section, "command", "", values), environment, directory, umask());
+        return new SupervisordProcess(expand(section, "command", "", values), environment,
+                SupervisordText.hasReferences(directory) ? directory : withoutParents(directory), umask());
+    }
+
+    /** {@code workingDir} accepts no {@code ..}. */
+    private static String withoutParents(String directory) {
+        List<String> parts = new ArrayList<>();
+        for (String part : directory.split("/", -1)) {
+            if (part.equals("..") && !parts.isEmpty()) {
+                parts.removeLast();
+            } else if (!part.isEmpty() && !part.equals("..")) {
+                parts.add(part);
+            }
+        }
+        return "/" + String.join("/", parts);
+    }
+
+    /** The user that the files give it; empty if they name none. */
+    String user() throws NotImportable {
+        return fixed(section.settings().containsKey("user") ? section : daemon, "user", "");
+    }
+
+    /** Started with {@code -n}, as by Debian's unit, supervisord ignores its own umask. So only a narrower one is taken. */
+    boolean ignoresDaemonUmask() throws NotImportable {
+        String umask = section.settings().containsKey("umask") ? "" : checkedUmask(ofDaemon("umask"));
+        return !umask.isEmpty() && (Integer.parseInt(umask, 8) & USUAL_UMASK) != USUAL_UMASK;
     }
 
     /** Adds the user, and the rules for restarts and stops. Returns whether supervisord would start the program again only at a boot. */
-    boolean addSettingsTo(ObjectNode spec) throws NotImportable {
-        String user = section.settings().containsKey("user") ? fixed(section, "user", "") : fixed(daemon, "user", "");
+    boolean addSettingsTo(ObjectNode spec, String defaultUser) throws NotImportable {
+        String user = user().isEmpty() ? defaultUser : user();
+        if (user.equals(CrontabImporter.NO_ACCOUNT)) {
+            throw new NotImportable("it has no `user`, and your user ID has no account; pass --user NAME");
+        }
         if (user.matches("[0-9]{1,9}")) {
             spec.putObject("securityContext").put("runAsUser", Integer.parseInt(user));
-        } else if (!user.isEmpty()) {
+        } else {
             spec.put("user", user);
         }
         String restart = fixed(section, "autorestart", "unexpected");
@@ -87,6 +118,13 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
             always = true;
         } else {
             spec.put("maxRestarts", 0);
+        }
+        if (spec.has("restartPolicy")) {
+            spec.put("restartDelay", "1s");
+        }
+        spec.put("stdin", true);
+        if (flag("stopasgroup", fixed(section, "stopasgroup", "false"))) {
+            spec.put("stopAsGroup", true);
         }
         spec.put("terminationGracePeriod", number("stopwaitsecs", 10, 0, 100_000_000) + "s");
         String signal = stopSignal();
@@ -107,7 +145,14 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
     }
 
     private String umask() throws NotImportable {
-        String umask = section.settings().containsKey("umask") ? fixed(section, "umask", "") : ofDaemon("umask");
+        if (section.settings().containsKey("umask")) {
+            return checkedUmask(fixed(section, "umask", ""));
+        }
+        return ignoresDaemonUmask() ? "" : checkedUmask(ofDaemon("umask"));
+    }
+
+    /** Empty for the usual one. */
+    private static String checkedUmask(String umask) throws NotImportable {
         if (!umask.matches("(0o)?0?[0-7]{0,3}")) {
             throw new NotImportable("`umask` is `" + umask + "`; expected an octal number such as 002");
         }
@@ -141,14 +186,22 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
     /** A value that must be known now. */
     private String fixed(IniFile.Section from, String key, String byDefault) throws NotImportable {
         Map<String, Object> values = names();
-        SupervisordText.variables(expand(daemon, "environment", "", Map.of()))
-                .forEach((name, value) -> values.put("ENV_" + name, value));
+        daemonVariables().forEach((name, value) -> values.put("ENV_" + name, value));
         String value = expand(from, key, byDefault, values);
         if (SupervisordText.hasReferences(value)) {
             throw new NotImportable("`" + key
                     + "` depends on supervisord's variables or host name, and no shell can expand it there; write the value itself");
         }
         return value;
+    }
+
+    /** supervisord expands its own {@code environment} twice. */
+    private Map<String, String> daemonVariables() throws NotImportable {
+        IniFile.Setting setting = daemon.settings().get("environment");
+        return setting == null
+                ? new LinkedHashMap<>()
+                : SupervisordText.variables(SupervisordText.expand("environment", expand(daemon, "environment", "", Map.of()),
+                        name -> valueOf(name, setting, Map.of())));
     }
 
     private Map<String, Object> names() {

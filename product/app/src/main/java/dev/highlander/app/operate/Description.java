@@ -69,6 +69,9 @@ final class Description {
             field("PID", detail.at("/details/pid").asText() + " on server " + detail.at("/details/server").asText());
         }
         field("Restarts", text(detail, "restarts"));
+        if (detail.path("details").has("nextStartTime")) {
+            field("Next start", time(detail.path("details"), "nextStartTime", ""));
+        }
         lastFailover(detail).ifPresent(text -> field("Last outage", text));
         outdatedPods(detail).ifPresent(text -> field("Old gate", text));
         if (detail.path("details").has("protection")) {

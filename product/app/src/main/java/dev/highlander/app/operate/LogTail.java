@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a log that is polled, from the second of its last line on, so that each line appears once. Lines carry their
@@ -35,6 +36,12 @@ final class LogTail {
     /** The lines of that second that were printed, and how often. */
     private final Map<String, Integer> printed = new HashMap<>();
     private long remembered;
+    private LongLine longLine = LongLine.NONE;
+
+    /** A long line is read in parts, and what happens to its first part happens to the others. */
+    private enum LongLine {
+        NONE, PRINTING, SKIPPING
+    }
 
     LogTail(PrintWriter out, boolean timestamps) {
         this.out = out;
@@ -74,31 +81,49 @@ final class LogTail {
 
     /** The same, for the lines before some time. */
     void printNew(InputStream log, Instant end) throws IOException {
+        longLine = LongLine.NONE;
         Instant from = second;
         Map<String, Integer> repeats = new HashMap<>(printed);
         readLines(log, text -> {
+            boolean goesOn = text.length() >= LONGEST_LINE && !text.endsWith("\n");
             String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
-            int space = line.indexOf(' ');
-            Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
-            Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
-            String stamp = line.substring(0, space + 1);
-            if (exact.isPresent() && (exact.get().isBefore(start) || !exact.get().isBefore(end))) {
-                return;
+            String shown = switch (longLine) {
+                case NONE -> takeNew(line, from, end, repeats);
+                case PRINTING -> line;
+                case SKIPPING -> null;
+            };
+            if (shown != null) {
+                out.print(withColours(shown) + (goesOn ? "" : "\n"));
             }
-            if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
-                return;
-            }
-            if (time.isAfter(second)) {
-                second = time;
-                printed.clear();
-                remembered = 0;
-            }
-            // One second can have hundreds of megabytes. The further lines are only counted, by their exact time.
-            remembered += line.length();
-            printed.merge(remembered > REMEMBERED_CHARACTERS ? stamp : line, 1, Integer::sum);
-            out.println(withColours(timestamps || exact.isEmpty() ? line : line.substring(space + 1)));
+            longLine = !goesOn ? LongLine.NONE : shown == null ? LongLine.SKIPPING : LongLine.PRINTING;
         });
+        if (longLine == LongLine.PRINTING) {
+            out.print('\n');
+        }
         out.flush();
+    }
+
+    /** Notes a line as printed, and returns what to print of it; null if it is not new. */
+    private @Nullable String takeNew(String line, Instant from, Instant end, Map<String, Integer> repeats) {
+        int space = line.indexOf(' ');
+        Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
+        Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
+        String stamp = line.substring(0, space + 1);
+        if (exact.isPresent() && (exact.get().isBefore(start) || !exact.get().isBefore(end))) {
+            return null;
+        }
+        if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
+            return null;
+        }
+        if (time.isAfter(second)) {
+            second = time;
+            printed.clear();
+            remembered = 0;
+        }
+        // One second can have hundreds of megabytes. The further lines are only counted, by their exact time.
+        remembered += line.length();
+        printed.merge(remembered > REMEMBERED_CHARACTERS ? stamp : line, 1, Integer::sum);
+        return timestamps || exact.isEmpty() ? line : line.substring(space + 1);
     }
 
     private static boolean takeOne(Map<String, Integer> counts, String key) {
@@ -118,7 +143,7 @@ final class LogTail {
             StringBuilder line = new StringBuilder();
             for (int c = text.read(); c >= 0; c = text.read()) {
                 line.append((char) c);
-                if (c == '\n' || line.length() >= LONGEST_LINE) {
+                if (c == '\n' || (line.length() >= LONGEST_LINE && !Character.isHighSurrogate((char) c))) {
                     lines.accept(line.toString());
                     line.setLength(0);
                 }

@@ -1,13 +1,16 @@
 package dev.highlander.app.operate;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,7 @@ import picocli.CommandLine.Parameters;
     "Prints the output of a workload's current or last attempt.",
     "With -f it follows into the next pod, and across a failover of the controller."}, footer = {"", "Examples:",
         "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
+        "  highlander logs -f 'shop/*'",
         "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
         "  highlander logs backup --run backup-29979480 --attempt 1",
         "  highlander logs backup --since 8d --until 7d",
@@ -32,9 +36,10 @@ import picocli.CommandLine.Parameters;
         "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
 public final class LogsCommand extends ConsoleCommand {
     private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final Duration PERIOD_FOR_EACH = Duration.ofMillis(30);
     private static final int CONFLICT = 409;
 
-    @Parameters(paramLabel = "NAME", description = "The workload, as heartbeat or default/heartbeat.")
+    @Parameters(paramLabel = "NAME", description = "The workload, as heartbeat or default/heartbeat. For a process with copies, or NAMESPACE/*, each line begins with its workload.")
     String name = "";
 
     @Mixin
@@ -78,7 +83,7 @@ public final class LogsCommand extends ConsoleCommand {
     @Option(names = "--timestamps", description = "Begin each line with its time.")
     boolean timestamps;
 
-    private String printedSource = "";
+    
 
     @Override
     Optional<WorkloadSelection> selection() {
@@ -87,72 +92,70 @@ public final class LogsCommand extends ConsoleCommand {
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
-        WorkloadChoice.checked(name);
+        WorkloadGroups.checked(name);
         if (follow && previous) {
             throw new UserError("--previous shows a container that has ended, so there is nothing to --follow");
         }
-        Map<String, String> query = choice.query(name);
-        put(query, "run", run);
-        put(query, "attempt", attempt == null ? null : attempt.toString());
-        put(query, "pod", pod);
-        put(query, "container", container);
-        Map<String, String> first = new LinkedHashMap<>(query);
-        put(first, "tail", tail == null ? null : tail.toString());
-        putTimes(first);
+        if (WorkloadGroups.isWildcard(name)) {
+            return showGroup(console, WorkloadGroups.find(console, choice, name));
+        }
         try {
+            Source source = new Source(console, name, choice.query(name), rawOut());
             if (follow) {
-                follow(console, first, query);
+                follow(List.of(source));
             } else {
-                put(first, "previous", previous ? "true" : null);
-                put(first, "timestamps", timestamps ? "true" : null);
-                print(console, first);
+                source.print();
             }
             return ExitCode.OK;
         } catch (ConsoleException e) {
             if (e.code() == 404) {
                 throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
             }
-            throw e;
+            List<JsonNode> copies = e.code() == 400 ? WorkloadGroups.find(console, choice, name) : List.of();
+            if (copies.isEmpty()) {
+                throw e;
+            }
+            return showGroup(console, copies);
         }
     }
 
-    private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
-        ConsoleClient.Response response = console.text("api/logs/" + name, query);
-        printLogSource(response.headers());
-        LogTail.printAll(response.body(), rawOut());
-    }
-
-    /** Polls the log from its last position. That needs no lasting connection, and continues with the next pod. */
-    private void follow(ConsoleClient console, Map<String, String> first, Map<String, String> query)
-            throws IOException, InterruptedException {
-        Supplier<LogTail> newTail = () -> new LogTail(rawOut(), timestamps);
-        PodFollower pods = new PodFollower(console, name, first, query, newTail.get(), this::printLogSource);
-        ArchiveFollower archive = new ArchiveFollower(console, name, query, newTail, err());
-        boolean usesArchive = attempt == null && (container == null || container.equals("main"));
-        boolean begun = false;
-        boolean waiting = false;
-        // System.out hides its errors from the writer around it.
-        while (!rawOut().checkError() && !System.out.checkError()) {
-            try {
-                Instant archivedFrom = usesArchive ? archive.poll() : null;
-                usesArchive = archivedFrom != null;
-                // The pod has the lines before the first poll, and all that no archive has.
-                if (!begun || !usesArchive || !archive.hasFoundLog()) {
-                    pods.poll(archivedFrom == null ? Instant.MAX : archivedFrom);
-                }
-                begun = true;
-                waiting = false;
-            } catch (IOException | UserError | ConsoleException e) {
-                if (!isTransient(e, begun)) {
+    /** Without {@code --follow}, one workload comes after the other. It fails only if none has a log. */
+    private int showGroup(ConsoleClient console, List<JsonNode> workloads) throws IOException, InterruptedException {
+        if (run != null || attempt != null || pod != null) {
+            throw new UserError("--run, --attempt and --pod choose a log of one workload; name that instead of " + name);
+        }
+        List<Source> sources = new ArrayList<>();
+        for (WorkloadGroups.Member member : WorkloadGroups.singly(workloads)) {
+            PrefixedLines lines = new PrefixedLines(rawOut(), member.name().substring(member.name().indexOf('/') + 1));
+            sources.add(new Source(console, member.name(), member.query(), new PrintWriter(lines)));
+        }
+        if (follow) {
+            follow(sources);
+            return ExitCode.OK;
+        }
+        int code = ExitCode.SOFTWARE;
+        for (Source source : sources) {
+            try (PrintWriter _ = source.out) {
+                source.print();
+                code = ExitCode.OK;
+            } catch (ConsoleException e) {
+                if (!isTransient(e, false)) {
                     throw e;
                 }
-                if (!waiting) {
-                    err().println("highlander: " + e.getMessage() + "; waiting");
-                    err().flush();
-                }
-                waiting = true;
+                err().println("highlander: " + source.workload + ": " + e.getMessage());
             }
-            Thread.sleep(PERIOD);
+        }
+        return code;
+    }
+
+    /** Polls each log from its last position. That needs no lasting connection, and continues with the next pod. */
+    private void follow(List<Source> sources) throws IOException, InterruptedException {
+        // System.out hides its errors from the writer around it.
+        while (!rawOut().checkError() && !System.out.checkError()) {
+            for (Source source : sources) {
+                source.poll();
+            }
+            Thread.sleep(PERIOD.plus(PERIOD_FOR_EACH.multipliedBy(sources.size() - 1L)));
         }
     }
 
@@ -161,19 +164,6 @@ public final class LogsCommand extends ConsoleCommand {
         return failure instanceof ConsoleException refused
                 ? refused.code() == CONFLICT || refused.code() >= 500
                 : begun;
-    }
-
-    private void printLogSource(HttpHeaders headers) {
-        if (source(headers).equals(printedSource)) {
-            return;
-        }
-        printedSource = source(headers);
-        String pods = headers.firstValue("X-Highlander-Pods").orElse("1");
-        if (pod == null && !pods.equals("1") && !pods.equals("0")) {
-            err().println("highlander: log of " + printedSource + "; choose another of the " + pods
-                    + " pods with --pod");
-            err().flush();
-        }
     }
 
     /** The pod that wrote a log, and why it was chosen. */
@@ -214,5 +204,84 @@ public final class LogsCommand extends ConsoleCommand {
         if (value != null) {
             query.put(name, value);
         }
+    }
+
+    /** The log of one workload. */
+    private final class Source {
+        private final ConsoleClient console;
+        private final String workload;
+        private final PrintWriter out;
+        /** The query with the options that choose the first line. */
+        private final Map<String, String> first;
+        private final PodFollower pods;
+        private final ArchiveFollower archive;
+        private boolean usesArchive = attempt == null && (container == null || container.equals("main"));
+        private boolean begun;
+        private boolean waiting;
+        private String printedSource = "";
+
+        Source(ConsoleClient console, String workload, Map<String, String> chosen, PrintWriter out) {
+            this.console = console;
+            this.workload = workload;
+            this.out = out;
+            Map<String, String> query = new LinkedHashMap<>(chosen);
+            put(query, "run", run);
+            put(query, "attempt", attempt == null ? null : attempt.toString());
+            put(query, "pod", pod);
+            put(query, "container", container);
+            first = new LinkedHashMap<>(query);
+            put(first, "tail", tail == null ? null : tail.toString());
+            putTimes(first);
+            Supplier<LogTail> newTail = () -> new LogTail(out, timestamps);
+            pods = new PodFollower(console, workload, first, query, newTail.get(), this::printLogSource);
+            archive = new ArchiveFollower(console, workload, query, newTail, err());
+        }
+
+        void print() throws IOException, InterruptedException {
+            Map<String, String> query = new LinkedHashMap<>(first);
+            put(query, "previous", previous ? "true" : null);
+            put(query, "timestamps", timestamps ? "true" : null);
+            ConsoleClient.Response response = console.text("api/logs/" + workload, query);
+            printLogSource(response.headers());
+            LogTail.printAll(response.body(), out);
+        }
+
+        void poll() throws IOException, InterruptedException {
+            try {
+                Instant archivedFrom = usesArchive ? archive.poll() : null;
+                usesArchive = archivedFrom != null;
+                // The pod has the lines before the first poll, and all that no archive has.
+                if (!begun || !usesArchive || !archive.hasFoundLog()) {
+                    pods.poll(archivedFrom == null ? Instant.MAX : archivedFrom);
+                }
+                begun = true;
+                waiting = false;
+            } catch (IOException | UserError | ConsoleException e) {
+                // A deployment may remove one workload of a group.
+                boolean isRemoved = !workload.equals(name) && e instanceof ConsoleException refused && refused.code() == 404;
+                if (!isRemoved && !isTransient(e, begun)) {
+                    throw e;
+                }
+                if (!waiting) {
+                    err().println("highlander: " + e.getMessage() + "; waiting");
+                    err().flush();
+                }
+                waiting = true;
+            }
+        }
+
+    private void printLogSource(HttpHeaders headers) {
+        if (source(headers).equals(printedSource)) {
+            return;
+        }
+        printedSource = source(headers);
+        String pods = headers.firstValue("X-Highlander-Pods").orElse("1");
+        if (pod == null && !pods.equals("1") && !pods.equals("0")) {
+            err().println("highlander: log of " + printedSource + "; choose another of the " + pods
+                    + " pods with --pod");
+            err().flush();
+        }
+    }
+
     }
 }

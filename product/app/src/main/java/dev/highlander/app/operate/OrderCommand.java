@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** The base of commands that act on named workloads. */
 public abstract class OrderCommand extends ConsoleCommand {
-    @Parameters(arity = "1..*", paramLabel = "NAME", description = "The workloads, as heartbeat or default/heartbeat.")
+    @Parameters(arity = "1..*", paramLabel = "NAME", description = "The workloads, as heartbeat or default/heartbeat. NAMESPACE/* means all there that the command applies to.")
     List<String> names = new ArrayList<>();
 
     @Mixin
@@ -35,10 +35,10 @@ public abstract class OrderCommand extends ConsoleCommand {
     }
 
     /** Runs before the command is sent for a workload, and throws if it must not be. */
-    void check(ConsoleClient console, String name) throws IOException, InterruptedException {}
+    void check(ConsoleClient console, String name, Map<String, String> query) throws IOException, InterruptedException {}
 
     /** Prints the response to the order for one workload, and returns the exit code. */
-    int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
+    int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response) throws IOException, InterruptedException {
         out().println(response.path("message").asText());
         return ExitCode.OK;
     }
@@ -50,26 +50,38 @@ public abstract class OrderCommand extends ConsoleCommand {
 
     @Override
     final int ask(ConsoleClient console) throws IOException, InterruptedException {
-        names.forEach(WorkloadChoice::checked);
+        names.forEach(WorkloadGroups::checked);
         Map<String, String> parameters = parameters();
         for (String name : names) {
-            Map<String, String> query = new LinkedHashMap<>(choice.query(name));
-            query.putAll(parameters);
-            try {
-                check(console, name);
-                int code = report(console, name,
-                        console.order("api/workloads/" + name + "/" + order(), order(), query));
-                if (code != ExitCode.OK) {
-                    return code;
-                }
-            } catch (ConsoleException e) {
-                if (e.code() == 404) {
-                    throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
-                }
-                throw e;
+            int code = WorkloadGroups.isWildcard(name)
+                    ? sendToNamespace(console, name, parameters)
+                    : send(console, name, choice.query(name), parameters);
+            if (code != ExitCode.OK) {
+                return code;
             }
         }
         return finish(console);
+    }
+
+    private int sendToNamespace(ConsoleClient console, String wildcard, Map<String, String> parameters)
+            throws IOException, InterruptedException {
+        return WorkloadGroups.sendToEach(WorkloadGroups.forOrder(console, choice, wildcard, order()), err(),
+                member -> send(console, member.name(), member.query(), parameters));
+    }
+
+    private int send(ConsoleClient console, String name, Map<String, String> chosen, Map<String, String> parameters)
+            throws IOException, InterruptedException {
+        Map<String, String> query = new LinkedHashMap<>(chosen);
+        query.putAll(parameters);
+        try {
+            check(console, name, chosen);
+            return report(console, name, chosen, console.order("api/workloads/" + name + "/" + order(), order(), query));
+        } catch (ConsoleException e) {
+            if (e.code() == 404) {
+                throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
     }
 
     /** Runs after all orders are stored, and returns the exit code. */
@@ -83,13 +95,13 @@ public abstract class OrderCommand extends ConsoleCommand {
         WaitOptions waiting = new WaitOptions();
 
         @Override
-        void check(ConsoleClient console, String name) throws IOException, InterruptedException {
-            waiting.beforeOrder(console, order(), name, choice.query(name));
+        void check(ConsoleClient console, String name, Map<String, String> query) throws IOException, InterruptedException {
+            waiting.beforeOrder(console, order(), name, query);
         }
 
         @Override
         int finish(ConsoleClient console) {
-            return waiting.await(console, System::nanoTime, out(), err());
+            return waiting.await(System::nanoTime, out(), err());
         }
     }
 
@@ -124,8 +136,9 @@ public abstract class OrderCommand extends ConsoleCommand {
     /** {@code highlander restart}. */
     @Command(name = "restart", mixinStandardHelpOptions = true, description = {
         "Replaces the pods of workloads, as after a change of spec.",
-        "A process never has two pods: the next is created when the old one is gone."}, footer = {"", "Examples:",
-            "  highlander restart heartbeat", "  highlander workloads -o name | xargs highlander restart", "",
+        "A process never has two pods: the next is created when the old one is gone.",
+        "Copies are replaced in turn, and the others keep working while a new one fails."}, footer = {"", "Examples:",
+            "  highlander restart heartbeat", "  highlander restart 'shop/*' --wait", "",
             "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller.",
             "With --wait, 0 once the new program has been ready for 5 s or has completed;",
             "1 after a failure or the timeout."})
@@ -198,16 +211,16 @@ public abstract class OrderCommand extends ConsoleCommand {
         }
 
         @Override
-        int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
+        int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response) throws IOException, InterruptedException {
             if (!wait) {
-                return super.report(console, name, response);
+                return super.report(console, name, query, response);
             }
             err().println(response.path("message").asText());
             if (response.path("run").asText().isEmpty()) {
                 throw new UserError("the controller is too old for --wait; the run goes on, and `highlander logs -f "
                         + name + "` follows it");
             }
-            return new RunFollower(console, name, choice.query(name), response.path("run").asText(), rawOut(), err())
+            return new RunFollower(console, name, query, response.path("run").asText(), rawOut(), err())
                     .follow();
         }
 

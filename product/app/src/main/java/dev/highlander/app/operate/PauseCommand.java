@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.UserError;
 import dev.highlander.guard.lease.LeaseRecord;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 /** Begins or ends a pause of workloads or of the tenant. An injected workload that no controller shows is reached through its Lease. */
 public abstract class PauseCommand extends ConsoleCommand {
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The workloads, as queue or default/queue.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "The workloads, as queue or default/queue. A process with copies, or NAMESPACE/*, means all that it has now.")
     List<String> names = new ArrayList<>();
 
     @Option(names = "--all", description = "The whole tenant, including workloads that are added later.")
@@ -43,12 +44,12 @@ public abstract class PauseCommand extends ConsoleCommand {
         if (all && (choice.namespace.explicit().isPresent() || choice.kind != null)) {
             throw new UserError("--all covers the whole tenant, so it takes neither --namespace nor --kind");
         }
-        names.forEach(WorkloadChoice::checked);
+        names.forEach(WorkloadGroups::checked);
         if (all) {
             out().println(send(console, "api/", Map.of()));
         }
         for (String name : names) {
-            out().println(workload(console, name));
+            out().println(WorkloadGroups.isWildcard(name) ? sendToEach(console, WorkloadGroups.find(console, choice, name)) : workload(console, name));
         }
         return ExitCode.OK;
     }
@@ -62,11 +63,23 @@ public abstract class PauseCommand extends ConsoleCommand {
         try {
             return send(console, "api/workloads/" + name + "/", choice.query(name));
         } catch (ConsoleException e) {
+            List<JsonNode> copies = e.code() == 400 ? WorkloadGroups.find(console, choice, name) : List.of();
+            if (!copies.isEmpty()) {
+                return sendToEach(console, copies);
+            }
             if (e.code() != 404) {
                 throw e;
             }
             return inCluster(WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage())), name);
         }
+    }
+
+    private String sendToEach(ConsoleClient console, List<JsonNode> workloads) throws IOException, InterruptedException {
+        List<String> messages = new ArrayList<>();
+        for (WorkloadGroups.Member member : WorkloadGroups.singly(workloads)) {
+            messages.add(send(console, "api/workloads/" + member.name() + "/", member.query()));
+        }
+        return String.join("\n", messages);
     }
 
     private String send(ConsoleClient console, String prefix, Map<String, String> chosen)

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         "  highlander signal web HUP", "",
         "Exit code 0 once it is sent, 1 if nothing runs or its server does not respond, 2 for a usage error or an unreachable controller."})
 public final class SignalCommand extends ConsoleCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "The workload, as web or default/web. The name of a process with copies means all of them.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The workload, as web or default/web. The name of a process with copies means all of them, and NAMESPACE/* all processes that run there.")
     String name = "";
 
     @Parameters(index = "1", paramLabel = "SIGNAL", description = "Its name, such as HUP or SIGUSR1.")
@@ -40,17 +40,26 @@ public final class SignalCommand extends ConsoleCommand {
         if (HostSignal.parse(signal).isEmpty()) {
             throw new UserError(HostSignal.unknown(signal) + ", after the workload's name");
         }
-        Map<String, String> query = new LinkedHashMap<>(choice.query(WorkloadChoice.checked(name)));
+        if (WorkloadGroups.isWildcard(name)) {
+            return WorkloadGroups.sendToEach(WorkloadGroups.forOrder(console, choice, name, "signal"), err(),
+                    member -> send(console, member.name(), member.query()));
+        }
+        return send(console, WorkloadChoice.checked(name), choice.query(name));
+    }
+
+    private int send(ConsoleClient console, String workload, Map<String, String> chosen)
+            throws IOException, InterruptedException {
+        Map<String, String> query = new LinkedHashMap<>(chosen);
         query.put("name", signal);
         try {
-            out().println(console.order("api/workloads/" + name + "/signal", "signal", query).path("message").asText());
+            out().println(console.order("api/workloads/" + workload + "/signal", "signal", query).path("message").asText());
             return ExitCode.OK;
         } catch (ConsoleException e) {
             if (e.code() == HttpURLConnection.HTTP_BAD_METHOD) {
                 throw new UserError("signals need controllers of version 0.10.0 or later");
             }
             if (e.code() == HttpURLConnection.HTTP_NOT_FOUND) {
-                throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
+                throw WorkloadChoice.unknown(console, workload, String.valueOf(e.getMessage()));
             }
             throw e;
         }

@@ -47,6 +47,13 @@ final class WorkloadChoice {
         return query;
     }
 
+    /** Whether the options admit a workload of the console's list. A namespace in its name wins over the context's. */
+    boolean includes(JsonNode workload, boolean namedWithNamespace) {
+        return (namespace.includes(workload.path("namespace").asText())
+                || (namedWithNamespace && namespace.explicit().isEmpty()))
+                && (kind == null || kind.name().equals(workload.path("type").asText()));
+    }
+
     /** The namespace that a name or the option gives. */
     Optional<String> namespaceOf(String name) {
         return name.contains("/") ? Optional.of(name.substring(0, name.indexOf('/'))) : namespace.selected();

@@ -37,7 +37,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
     private static final List<String> WIDE = List.of("HOLDER", "NODE", "STANDBYS", "PROTECTION", "WRITTEN IN",
             "LAST ERROR");
 
-    @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these.")
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these: a workload, a process with copies, or NAMESPACE/*.")
     List<String> names = new ArrayList<>();
 
     @Mixin
@@ -50,6 +50,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
     boolean watch;
 
     private final InstantSource clock = InstantSource.system();
+    private boolean showsSchedules;
 
     @Override
     Optional<WorkloadSelection> selection() {
@@ -58,7 +59,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
 
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
-        names.forEach(WorkloadChoice::checked);
+        names.forEach(WorkloadGroups::checked);
         List<JsonNode> workloads = wanted(console);
         warnOfConfigFile(console);
         for (String name : names) {
@@ -68,9 +69,10 @@ public final class WorkloadsCommand extends ConsoleCommand {
                                 .orElse(""));
             }
         }
+        showsSchedules = workloads.stream().anyMatch(workload -> workload.path("details").has("schedule"));
         if (!watch) {
             ArrayNode all = JsonNodeFactory.instance.arrayNode().addAll(workloads);
-            if (!output.printed(names.size() == 1 && all.size() == 1 ? all.get(0) : all, out())) {
+            if (!output.printed(isOneByName(workloads) ? all.get(0) : all, out())) {
                 print(workloads);
             }
             return ExitCode.OK;
@@ -78,6 +80,11 @@ public final class WorkloadsCommand extends ConsoleCommand {
         Changes changes = new Changes(output, out(), head(), this::row, WorkloadsCommand::fullName);
         Watch.everySecond(err(), () -> changes.update(wanted(console), WorkloadsCommand::key));
         return ExitCode.OK;
+    }
+
+    /** A group is printed as a list, however many it has. */
+    private boolean isOneByName(List<JsonNode> workloads) {
+        return names.size() == 1 && workloads.size() == 1 && !WorkloadGroups.includes(names.getFirst(), workloads.getFirst());
     }
 
     private void warnOfConfigFile(ConsoleClient console) throws IOException, InterruptedException {
@@ -102,15 +109,15 @@ public final class WorkloadsCommand extends ConsoleCommand {
             kind.forEach(all::add);
         }
         return all.stream()
-                .filter(workload -> choice.namespace.includes(workload.path("namespace").asText())
-                        || (choice.namespace.explicit().isEmpty() && names.contains(fullName(workload))))
-                .filter(workload -> choice.kind == null || choice.kind.name().equals(workload.path("type").asText()))
+                .filter(workload -> choice.includes(workload, names.stream().anyMatch(
+                        name -> name.startsWith(workload.path("namespace").asText() + "/") && isCalled(workload, name))))
                 .filter(workload -> names.isEmpty() || names.stream().anyMatch(name -> isCalled(workload, name)))
                 .sorted(ORDER).toList();
     }
 
     private static boolean isCalled(JsonNode workload, String name) {
         return name.equals(workload.path("name").asText()) || name.equals(fullName(workload))
+ || WorkloadGroups.includes(name, workload)
                 || (name.endsWith("/" + workload.path("name").asText()) && WorkloadStatusView.Kind.ofPrefix(name)
                         .filter(kind -> kind.type().equals(workload.path("type").asText())).isPresent());
     }
@@ -144,8 +151,12 @@ public final class WorkloadsCommand extends ConsoleCommand {
     }
 
     private List<String> head() {
-        return Stream.concat(HEAD.stream(), output.form == OutputOptions.Form.wide ? WIDE.stream() : Stream.of("CAUSE"))
-                .toList();
+        List<String> head = new ArrayList<>(HEAD);
+        if (showsSchedules) {
+            head.addAll(List.of("SCHEDULE", "NEXT RUN"));
+        }
+        head.addAll(output.form == OutputOptions.Form.wide ? WIDE : List.of("CAUSE"));
+        return head;
     }
 
     private List<String> row(JsonNode workload) {
@@ -156,6 +167,11 @@ public final class WorkloadsCommand extends ConsoleCommand {
                 workload.path("healthy").asBoolean() ? "yes" : "no", workload.path("restarts").asText(),
                 Ages.since(workload.path("lastTransition").asText(), clock.instant()),
                 details.at("/verdict/summary").asText(details.path("guarded").asBoolean() ? "-" : "unguarded")));
+        if (showsSchedules) {
+            String next = details.path("nextScheduleTime").asText();
+            cells.add(details.path("schedule").asText("-"));
+            cells.add(next.isEmpty() || details.path("suspend").asBoolean() ? "-" : Ages.local(next));
+        }
         if (output.form == OutputOptions.Form.wide) {
             String nodes = details.at("/verdict/nodes").valueStream().map(JsonNode::asText)
                     .collect(Collectors.joining(","));

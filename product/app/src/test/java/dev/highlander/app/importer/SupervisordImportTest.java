@@ -17,8 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +44,7 @@ class SupervisordImportTest {
                 autorestart=true
                 stopsignal=quit
                 stopwaitsecs=3600
+                stopasgroup=true
                 environment=A="x, y",B=2
                 stdout_logfile=/var/log/%(process_num)s.log
                 [group:shop]
@@ -52,11 +56,12 @@ class SupervisordImportTest {
         assertThat(result.code()).isZero();
         assertThat(processes(result)).isEqualTo(new YAMLMapper().readTree(
                 """
-                        - {name: shop-queue, copies: 4, command: [php, artisan, 'queue:work --once', 100%, $$(A), --name=shop], workingDir: /,
-                           env: {A: 'x, y', B: '2'}, user: www-data, restartPolicy: Always, terminationGracePeriod: 3600s, lifecycle: {stopSignal: SIGQUIT}}"""));
+                        - {name: shop-queue, copies: 4, command: [/usr/bin/env, --ignore-signal=PIPE, php, artisan, 'queue:work --once', 100%, $$(A), --name=shop], workingDir: /,
+                           env: {A: 'x, y', B: '2'}, user: www-data, restartPolicy: Always, restartDelay: 1s, stdin: true, stopAsGroup: true,
+                           terminationGracePeriod: 3600s, lifecycle: {stopSignal: SIGQUIT}}"""));
         assertThat(result.err())
-                .contains("is called shop-queue-1 to shop-queue-4", ":11: warning: `stdout_logfile`", "`process_name`",
-                        "[group:shop] is dropped", "`password` of [inet_http_server]")
+                .contains("is called shop-queue-1 to shop-queue-4", "[group:shop] is dropped",
+                        "are not needed: process_name, stdout_logfile, [inet_http_server]")
                 .doesNotContain("s3cret");
         assertThat(ImportCommandTest
                 .run("validate", Files.writeString(folder.resolve("out.yaml"), result.out()).toString()).err())
@@ -77,12 +82,84 @@ class SupervisordImportTest {
         assertThat(result.err().contains("excludes `startAtBoot`")).isEqualTo(option.equals("--failover"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            user=own | user=daemon | own    | ''
+            ''       | user=daemon | daemon | will run as daemon, the user of [supervisord]: a
+            ''       | ''          | option | will run as option, as --user says: a
+            """)
+    void aProgramAlwaysGetsAUser(String ofProgram, String ofDaemon, String user, String note) throws IOException {
+        Result result = importText("[supervisord]\n" + ofDaemon + "\n[program:a]\ncommand=a\n" + ofProgram, "--user", "option");
+        assertThat(processes(result).at("/0/user").asText()).isEqualTo(user);
+        assertThat(result.err()).contains(note);
+    }
+
+    @Test
+    void withoutAnyUserAProgramGetsTheImportingAccount() throws IOException {
+        Result result = importText("[program:a]\ncommand=a");
+        assertThat(processes(result).at("/0/user").asText()).isEqualTo(System.getProperty("user.name"));
+        assertThat(result.err()).contains("your account", "--user");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"000,false", "002,false", "070,false", "027,true", "077,true"})
+    void onlyANarrowerUmaskIsTakenFromTheDaemon(String umask, boolean taken) throws IOException {
+        Result result = importText("[supervisord]\numask=" + umask + "\n[program:a]\ncommand=a");
+        assertThat(result.out().contains("umask " + umask)).isEqualTo(taken);
+        assertThat(result.err().contains("wider than 022")).isEqualTo(!taken);
+    }
+
+    @Test
+    void passwordsAreNamedButNotShown() throws IOException {
+        Result result = importText("[program:a]\ncommand=a\nenvironment=DB_PASSWORD=s3cret,URL=\"db://me:s3cret@host\",PASSENGERS=2");
+        assertThat(result.err()).contains("Secret: DB_PASSWORD, URL\n").doesNotContain("s3cret");
+    }
+
+    @Test
+    void valuesAreReadAsSupervisordReadsThem() throws IOException {
+        JsonNode process = processes(importText(
+                "[supervisord]\nenvironment=F=\"%%%%Y\"\n[program:a]\ncommand=a\ndirectory=%(here)s/..\nstopsignal=6")).get(0);
+        assertThat(process.at("/env/F").asText()).isEqualTo("%Y");
+        assertThat(process.path("workingDir").asText()).isEqualTo(String.valueOf(folder.getParent()));
+        assertThat(process.at("/lifecycle/stopSignal").asText()).isEqualTo("SIGABRT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "umask=002"})
+    @EnabledOnOs(OS.LINUX)
+    void aProgramIgnoresSigpipe(String line) throws IOException {
+        JsonNode process = processes(importText("[program:a]\ncommand=grep SigIgn /proc/self/status\n" + line)).get(0);
+        String mask = output(process.path("command").valueStream().map(JsonNode::asText).toList(), Map.of());
+        assertThat(Long.parseUnsignedLong(mask.substring("SigIgn:".length()).strip(), 16) & (1 << 12)).isNotZero();
+    }
+
+    @Test
+    void limitsCountTheWholeInput() throws IOException {
+        String programs = IntStream.range(0, 100).mapToObj(i -> "[program:p" + i + "]\ncommand=x\n").collect(Collectors.joining());
+        assertThat(importText("[DEFAULT]\nk=" + "v".repeat(50_000) + "\n" + programs).err()).contains("more than 4 MiB together");
+        assertThat(importText(programs + "[include]\nfiles=" + "a/b/c/d/e/f/g/h/i/j ".repeat(10_001)).err())
+                .contains("more than 100000 paths together");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '!', textBlock = """
+            job >> /var/log/job 2>&1 ! true
+            job 2>/dev/null          ! true
+            job &>job.log            ! true
+            dump > backup.sql        ! false
+            job 2>&1 | logger        ! false
+            job >&2                  ! false
+            """)
+    void aRedirectionCountsIfItHidesErrors(String command, boolean hides) {
+        assertThat(Redirections.hideErrors(command)).isEqualTo(hides);
+    }
+
     @Test
     void programsThatUseTheirNumbersKeepThem() throws IOException {
         JsonNode processes = processes(
                 importText("[program:web]\ncommand=serve 80%(process_num)02d\nnumprocs=2\nnumprocs_start=9"));
         assertThat(processes.findValuesAsText("name")).containsExactly("web-9", "web-10");
-        assertThat(processes.findValues("command")).map(command -> command.path(1).asText()).containsExactly("8009",
+        assertThat(processes.findValues("command")).map(command -> command.path(3).asText()).containsExactly("8009",
                 "8010");
     }
 
@@ -151,7 +228,7 @@ class SupervisordImportTest {
                 "[program:a]\ncommand=a $$ $HOME\n[program:b]\ncommand=b\nenvironment=P=\"pa$$word\"");
 
         assertThat(processes(result)).hasSize(1);
-        assertThat(processes(result).at("/0/script/commands/0").asText()).isEqualTo("exec a '$$' '$HOME'");
+        assertThat(processes(result).at("/0/script/commands/0").asText()).isEqualTo("trap '' PIPE; exec a '$$' '$HOME'");
         assertThat(result.err()).contains("not imported: [program:b]: the variable `P`", "`envFile`");
     }
 
@@ -209,7 +286,7 @@ class SupervisordImportTest {
                 assertThat(e).hasMessageStartingWith("file:");
                 continue;
             }
-            new SupervisordImporter(false, "", jobs).read(ini);
+            new SupervisordImporter(new SupervisordImporter.DefaultUser("shop", ""), false, "", jobs).read(ini);
             assertThat(jobs.count() + jobs.leftOut()).as("seed %d: %s", seed, file).isPositive();
             assertThat(jobs.yaml()).as("seed %d: %s", seed, file).doesNotContain("\0", "\\x00", "\\u0000");
             imported += jobs.count();

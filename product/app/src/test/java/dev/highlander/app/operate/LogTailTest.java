@@ -52,4 +52,13 @@ class LogTailTest {
         assertThat(printed.toString().lines().map(Integer::valueOf).toList())
                 .isEqualTo(IntStream.range(0, 70_000).boxed().toList());
     }
+
+    @Test
+    void aLongLineIsPrintedWholeAndOnce() throws IOException {
+        String text = "x".repeat(3_000_000) + "\n";
+        for (int poll = 0; poll < 2; poll++) {
+            tail.printNew(new ByteArrayInputStream(("2027-01-01T00:00:00.5Z " + text).getBytes(StandardCharsets.UTF_8)));
+        }
+        assertThat(printed.toString()).hasSize(text.length()).containsOnlyOnce("\n");
+    }
 }

@@ -37,6 +37,7 @@ import dev.highlander.workloads.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.pipeline.desired.Overrides;
 import dev.highlander.workloads.pipeline.desired.Predecessors;
 import dev.highlander.workloads.pipeline.desired.RenderCache;
+import dev.highlander.workloads.pipeline.observe.CopyTurns;
 import dev.highlander.workloads.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.pipeline.plan.Tracker;
 import dev.highlander.workloads.pipeline.status.StatusCache;
@@ -84,6 +85,7 @@ public final class ControllerContext implements AutoCloseable {
     public final DesiredStates desired;
     public final RenderCache renderings;
     public final Predecessors predecessors;
+    public final CopyTurns turns;
     public final RecordStore records;
     public final RunStore runs;
     public final RemovedJobs removedJobs;
@@ -144,8 +146,9 @@ public final class ControllerContext implements AutoCloseable {
         watchedLeases = new WatchedLeases(leases::latest, time);
         statuses = new StatusCache(memory);
         metrics = new MetricsRecorder(time, listener);
+        turns = new CopyTurns(cache, desired, overrides, renderings, records, memory, clock);
         snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
-                predecessors, records, tracker, guards, statuses, clock);
+                predecessors, turns, records, tracker, guards, statuses, clock);
         WorkloadReports reporter = new WorkloadReports(snapshots, desired, statuses, watchedLeases);
         reports = access == Access.CLUSTER ? reporter::computed : reporter::stored;
         injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,

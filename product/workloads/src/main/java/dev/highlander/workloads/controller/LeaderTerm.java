@@ -25,6 +25,7 @@ import dev.highlander.workloads.guard.lease.GuardReport;
 import dev.highlander.workloads.guard.lease.LeaseWatch;
 import dev.highlander.workloads.guard.pod.InjectedMarks;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
+import dev.highlander.workloads.pipeline.observe.CopyTurns;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.report.notify.Notifier;
@@ -226,6 +227,9 @@ public final class LeaderTerm implements AutoCloseable {
     private Outcome reconcile(WorkloadKey key) {
         try {
             Optional<Duration> again = superseded.get() ? Optional.empty() : reconcileBoth(key);
+            CopyTurns.Due due = context.turns.after(key);
+            due.copies().forEach(queue::enqueue);
+            again = Stream.concat(again.stream(), due.next().stream()).min(Comparator.naturalOrder());
             conflicts.remove(key);
             context.metrics.succeeded(key);
             return again.map(Outcome::again).orElse(Outcome.done());

@@ -5,7 +5,6 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
-import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Marks;
@@ -21,10 +20,11 @@ import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.pipeline.desired.Overrides;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.plan.StartFailures;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -33,10 +33,6 @@ import java.util.stream.Collectors;
  * @param removedCopies the names of the {@link RemovedCopies} of its entry that may still run
  */
 public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String> removedCopies) {
-    private static final Set<String> CANNOT_START = Set.of("CrashLoopBackOff", "ImagePullBackOff", "ErrImageNeverPull",
-            "InvalidImageName",
-            "CreateContainerConfigError", "CreateContainerError");
-
     public Rollout rollout() {
         if (snapshot.rendering().isEmpty() || status.phase() == Phase.Refused) {
             return in(State.Failed, describeStatus());
@@ -87,9 +83,13 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
         for (Pod pod : current) {
             PodFacts facts = new PodFacts(pod);
             Optional<Rollout.Failure> failure = failure(pod).filter(_ -> !facts.running());
-            if (failure.isPresent() || CANNOT_START.contains(facts.waitingFor())) {
+            if (failure.isPresent() || StartFailures.cannotStart(facts)) {
                 return in(State.Failed, failure.map(Rollout.Failure::message).orElseGet(facts::lastError));
             }
+        }
+        Turn turn = snapshot.observed().turn().get();
+        if (turn.waits()) {
+            return in(turn.failed() ? State.Failed : State.Pending, turn.obstacle());
         }
         if (!isApplied() || !current.containsAll(livePods())) {
             return in(State.Pending, "its previous program has not been replaced yet; " + describeStatus());
@@ -145,8 +145,7 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
     }
 
     private static Optional<Rollout.Failure> failure(Pod pod) {
-        return Attempts.lastEnded(pod)
-                .filter(attempt -> attempt.result() == RunResult.Failed || attempt.result() == RunResult.TimedOut)
+        return StartFailures.last(pod)
                 .map(attempt -> new Rollout.Failure(attempt.id(), attempt.message()));
     }
 

@@ -239,6 +239,7 @@ public final class WorkloadOrders {
         }
         requireNoRefusal(key);
         refuseRestartIfPaused(key);
+        refuseRestartIfEnvFileIsInvalid(key);
         String now = clock.instant().toString();
         if (desiredStates.entry(key).isPresent()) {
             overrides.change(key, override -> new Overrides.Entry(override.suspended(), now, override.suspendedBy()));
@@ -248,7 +249,8 @@ public final class WorkloadOrders {
             patch(key, patch);
         }
         return key + " is restarting: " + switch (key.kind()) {
-            case PROCESS -> "the next pod is created when this one is gone";
+            case PROCESS -> (desiredStates.copySet(key).isPresent() ? "in its turn, " : "")
+                    + "the next pod is created when this one is gone";
             default -> "its pods are replaced as after a change";
         };
     }
@@ -421,6 +423,14 @@ public final class WorkloadOrders {
             String command = withTenant ? "highlander unpause --all" : unpauseCommand(key);
             throw new OrderRefusedException(
                     key + " is paused, so its pods are not replaced; first run `" + command + "`");
+        }
+    }
+
+    /** Only for the config file, because the author of a custom resource must not learn about this machine's files. */
+    private void refuseRestartIfEnvFileIsInvalid(WorkloadKey key) {
+        List<String> problems = LocalEnvFiles.problems(desiredStates.entry(key).stream().toList());
+        if (!problems.isEmpty()) {
+            throw new OrderRefusedException(key + " was not restarted: " + problems.getFirst());
         }
     }
 

@@ -19,6 +19,7 @@ import dev.highlander.workloads.pipeline.plan.KindStrategy;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.status.GuardCoverage;
 import dev.highlander.workloads.pipeline.status.GuardedStatus;
 import dev.highlander.workloads.pipeline.status.StatusCache;
@@ -76,6 +77,10 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
     private static String note(Snapshot snapshot, Plan plan) {
         if (plan.reason() == Reason.Moving || plan.reason() == Reason.Ending || plan.reason() == Reason.Finishing) {
             return plan.message();
+        }
+        Turn turn = snapshot.observed().turn().get();
+        if (turn.waits()) {
+            return turn.obstacle();
         }
         if (plan.gone() && snapshot.resource().isEmpty() && snapshot.record().isPresent()) {
             return "it has left the config file, and only its history is kept";

@@ -2,6 +2,7 @@ package dev.highlander.workloads.process;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.host.RestartDelay;
 import dev.highlander.reconcile.Backoff;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ProcessSpec;
@@ -22,10 +23,13 @@ import dev.highlander.workloads.pipeline.plan.ObjectPlanner;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.render.PodLikeness;
 import dev.highlander.workloads.pipeline.render.Safeguards;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -44,9 +48,10 @@ import java.util.function.Supplier;
  * @param plain renders the desired pod without safeguards, to compare it with a pod that has no fingerprint
  * @param create renders the pod to create
  * @param failures how many pods of the process have failed in a row, under any of its pod names
+ * @param turn a copy that waits for its turn keeps an outdated pod
  */
 public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String fingerprint,
-        Optional<String> configDigest, Supplier<Rendered> plain, Supplier<Rendered> create, int failures) {
+        Optional<String> configDigest, Supplier<Rendered> plain, Supplier<Rendered> create, int failures, Turn turn) {
     /** The kubelet's delays, from the second failure on. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5), 0);
     private static final Duration REJECTED_DELAY = Duration.ofSeconds(5);
@@ -84,6 +89,9 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         PodTemplates.annotate(pod.object().getMetadata(), Marks.FAILURES, Integer.toString(counters.failures()));
         configDigest
                 .ifPresent(digest -> PodTemplates.annotate(pod.object().getMetadata(), Marks.CONFIG_DIGEST, digest));
+        if (!turn.mark().isEmpty()) {
+            PodTemplates.annotate(pod.object().getMetadata(), Marks.COPIES, turn.mark());
+        }
         return Plan.of(Phase.Pending, Reason.Pending, "").with(new Action.Create(pod)).about(Optional.of(pod.object()));
     }
 
@@ -96,32 +104,41 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
             return Plan.of(Phase.Stopping, Reason.Suspending, "")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.SUSPENDED, reset));
         }
-        if (!matchesSpec(pod)) {
+        boolean outdated = !matchesSpec(pod);
+        if (outdated && !turn.waits()) {
             return Plan.of(Phase.Replacing, Reason.SpecChanged, "the old pod ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CHANGED, reset));
         }
         Phase phase = phaseOf(pod);
+        Action adopt = new Action.Adopt(pod.pod(), outdated ? pod.annotation(Marks.FINGERPRINT) : fingerprint);
         if (Attempts.wentToBackground(pod.pod()) && !pod.interrupted()) {
             Plan failed = Plan.of(Phase.Failed, Reason.WentToBackground,
                     "correct the command, or run `highlander restart " + scope.key().name() + "` to try again");
             return scope.needsAdoption(pod.pod(), ownerUid)
-                    ? failed.with(new Action.Adopt(pod.pod(), fingerprint))
+                    ? failed.with(adopt)
                     : failed;
         }
         if (scope.needsAdoption(pod.pod(), ownerUid)) {
             // Whether a failure is final is decided after the adoption.
             return Plan
                     .of(phase == Phase.Failed ? Phase.BackingOff : phase, Reason.Adopting, "a new leader takes it over")
-                    .with(new Action.Adopt(pod.pod(), fingerprint));
+                    .with(adopt);
         }
         Optional<Action.RecordConfig> config = ObjectPlanner.recordConfig(pod.pod(), configDigest)
-                .filter(_ -> !pod.completed());
+                .filter(_ -> !pod.completed() && !outdated);
         if (config.filter(Action.RecordConfig::restart).isPresent()) {
             return Plan.of(Phase.Replacing, Reason.ConfigChanged, "the old pod ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CONFIG_CHANGED, reset));
         }
         Plan plan = adopted(pod, phase, timers);
-        return plan.actions().isEmpty() ? plan.with(config.stream().toList()) : plan;
+        if (!plan.actions().isEmpty()) {
+            return plan;
+        }
+        if (config.isPresent()) {
+            return plan.with(config.get());
+        }
+        boolean isMarked = turn.mark().isEmpty() || turn.mark().equals(pod.annotation(Marks.COPIES));
+        return isMarked ? plan : plan.with(new Action.RecordCopies(pod.pod(), turn.mark()));
     }
 
     private Plan adopted(PodFacts pod, Phase phase, Snapshot.PodTimers timers) {
@@ -179,12 +196,21 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
                             + "; run `highlander restart " + scope.key().name()
                             + "` to try again, or set `maxRestarts: -1` to never give up");
         }
-        Duration delay = failures <= 1 ? Duration.ZERO : BACKOFF.delay(failures - 1, 0).minus(finishedFor);
+        Duration delay = restartDelay(spec, failures).minus(finishedFor);
         return stopAfter(delay, delay.isPositive()
                 ? Plan.of(Phase.BackingOff, Reason.BackOff,
                         "next try after failure " + counters.failures() + " in a row")
                 : Plan.of(Phase.BackingOff, Reason.Restarting, ""),
                 new Action.Stop(pod.pod(), Action.StopReason.FAILED, counters));
+    }
+
+    /** The pause before a pod is replaced after this many failures in a row. */
+    static Duration restartDelay(ProcessSpec spec, int failures) {
+        if (spec.restartDelay().isPresent()) {
+            return spec.restartDelay().get();
+        }
+        Duration growing = failures <= 1 ? Duration.ZERO : BACKOFF.delay(failures - 1, 0);
+        return spec.template().isHostProgram() ? Collections.min(List.of(growing, RestartDelay.LONGEST)) : growing;
     }
 
     private static Plan stopAfter(Duration delay, Plan plan, Action stop) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.process;
 
+import dev.highlander.host.RestartDelay;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.objects.Counters;
@@ -25,10 +26,11 @@ public final class ProcessStatus {
         Optional<PodFacts> facts = pod.filter(_ -> !plan.is(Reason.NameClash)).map(PodFacts::new);
         boolean active = facts.map(PodFacts::running).orElse(false) && phase != Phase.Stopping;
         boolean ready = facts.map(PodFacts::ready).orElse(false);
+        boolean pauses = phase == Phase.BackingOff && plan.reason().name().equals(RestartDelay.REASON);
         boolean healthy = (active && ready && phase == Phase.Running) || phase == Phase.Completed
-                || phase == Phase.Suspended;
+                || phase == Phase.Suspended || pauses;
         Finding finding = new Finding(phase, plan.reason().name(), plan.message(), active, ready, healthy,
-                error(phase, plan.message(), facts, failures, errorOf, previous),
+                pauses ? "" : error(phase, plan.message(), facts, failures, errorOf, previous),
                 facts.flatMap(PodFacts::readySince));
 
         int replaced = facts.map(it -> Counters.of(it.pod()).restarts()).orElse(previous.restarts());

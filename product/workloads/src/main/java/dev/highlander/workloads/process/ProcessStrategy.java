@@ -25,6 +25,7 @@ import dev.highlander.workloads.pipeline.plan.KindStrategy;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -60,7 +61,8 @@ public final class ProcessStrategy implements KindStrategy {
     @Override
     public Plan plan(Snapshot snapshot) {
         String holder = snapshot.tracked().guard().status().holder();
-        List<Slot> slots = planSlots(snapshot);
+        Turn turn = snapshot.observed().turn().get();
+        List<Slot> slots = planSlots(snapshot, turn);
         Comparator<Slot> byRank = Comparator.comparing(slot -> rank(slot, holder));
         slots.sort(byRank.thenComparing(slot -> !isLastFailure(slot, snapshot)));
         Plan plan = slots.getFirst().plan;
@@ -74,7 +76,7 @@ public final class ProcessStrategy implements KindStrategy {
         for (Slot other : others) {
             plan = plan.with(other.plan.actions()).requeue(other.plan.requeueAfter());
         }
-        return plan.is(Phase.Replacing) ? plan.requeue(Plan.RESYNC) : plan;
+        return plan.is(Phase.Replacing) || turn.waits() ? plan.requeue(Plan.RESYNC) : plan;
     }
 
     @Override
@@ -109,6 +111,8 @@ public final class ProcessStrategy implements KindStrategy {
             details.put("pid", pid);
             details.put("server", pod.orElseThrow().getSpec().getNodeName());
         }
+        pod.flatMap(exited -> NextStart.of(snapshot, plan, exited))
+                .ifPresent(time -> details.put("nextStartTime", time.toString()));
         PodStatus status = pod.map(Pod::getStatus).orElse(null);
         if (status != null) {
             details.put("podPhase", requireNonNullElse(status.getPhase(), ""));
@@ -122,7 +126,7 @@ public final class ProcessStrategy implements KindStrategy {
         return plan.subject().or(snapshot::main).map(Pod.class::cast);
     }
 
-    private static List<Slot> planSlots(Snapshot snapshot) {
+    private static List<Slot> planSlots(Snapshot snapshot, Turn turn) {
         List<Pod> pods = snapshot.observed().objects().stream().map(Pod.class::cast).toList();
         String completion = snapshot.history().completion().fingerprint();
         boolean completed = !completion.isEmpty();
@@ -151,7 +155,7 @@ public final class ProcessStrategy implements KindStrategy {
             boolean didTheWork = completed && facts.isPresent()
                     && (hasEndedForGood(facts.get()) || completedBy.equals(Optional.of(name)));
             if (desired || didTheWork) {
-                PodPlanner planner = createPlanner(snapshot, name, facts);
+                PodPlanner planner = createPlanner(snapshot, name, facts, turn);
                 Snapshot.PodTimers timers = snapshot.tracked().pods().getOrDefault(name, initialTimers);
                 Plan plan = planner.plan(pod, timers, () -> findPredecessor(snapshot, pods), completed);
                 slots.add(new Slot(pod, plan));
@@ -179,7 +183,7 @@ public final class ProcessStrategy implements KindStrategy {
         return starts - uncounted;
     }
 
-    private static PodPlanner createPlanner(Snapshot snapshot, String podName, Optional<PodFacts> present) {
+    private static PodPlanner createPlanner(Snapshot snapshot, String podName, Optional<PodFacts> present, Turn turn) {
         Rendering rendering = snapshot.rendering().orElseThrow();
         String fingerprint = rendering.fingerprint();
         // The pod that did the work stays, with its log, although the controller's settings have changed since.
@@ -197,7 +201,7 @@ public final class ProcessStrategy implements KindStrategy {
             return pod;
         };
         return new PodPlanner(snapshot.scope(), (ProcessSpec) rendering.spec(), ownerUid, fingerprint,
-                snapshot.configDigest(), plain, create, snapshot.history().failures().count());
+                snapshot.configDigest(), plain, create, snapshot.history().failures().count(), turn);
     }
 
     private static boolean hasEndedForGood(PodFacts pod) {

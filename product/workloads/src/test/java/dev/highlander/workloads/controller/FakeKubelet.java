@@ -4,6 +4,7 @@ import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.guard.pod.GuardedPod;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -195,7 +196,11 @@ final class FakeKubelet {
     }
 
     private static String program(Pod pod) {
-        return main(pod).getArgs().getFirst();
+        String program = main(pod).getArgs().getFirst();
+for (EnvVar variable : main(pod).getEnv()) {
+program = program.replace("$(" + variable.getName() + ")", String.valueOf(variable.getValue()));
+}
+return program;
     }
 
     private static String path(Pod pod) {

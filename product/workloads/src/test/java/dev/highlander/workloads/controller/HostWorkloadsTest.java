@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
 import dev.highlander.host.PodNotice;
+import dev.highlander.host.RestartDelay;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
@@ -101,6 +102,16 @@ class HostWorkloadsTest {
             assertThat(container.getWorkingDir()).isNull();
             assertThat(container.getEnv()).noneMatch(variable -> variable.getName().equals("LD_PRELOAD"));
         });
+    }
+
+    @Test
+    void theNodeLearnsOfAProcessesFieldsByAnnotations() {
+        Pod pod = (Pod) render(WorkloadKind.PROCESS, "stopAsGroup: true, stdin: true, restartDelay: 2s, restartPolicy: Always");
+        assertThat(pod.getMetadata().getAnnotations()).containsEntry(HostProgram.STOP_AS_GROUP, "true")
+                .containsEntry(HostProgram.STDIN, "true");
+        assertThat(RestartDelay.of(pod)).contains(Duration.ofSeconds(2));
+        assertThat(render(WorkloadKind.PROCESS, "stopAsGroup: false, stdin: false"))
+                .isEqualTo(render(WorkloadKind.PROCESS, "args: []"));
     }
 
     @Test

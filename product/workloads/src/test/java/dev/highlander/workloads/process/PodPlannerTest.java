@@ -20,6 +20,7 @@ import dev.highlander.workloads.pipeline.plan.Action.StopReason;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.render.Renderer;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -29,6 +30,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PodPlannerTest {
     private static final String ME = "controller-1";
@@ -95,6 +98,19 @@ class PodPlannerTest {
         assertWaits(wanted(5).plan(failed), Duration.ofSeconds(20));
         assertThat(wanted(5).plan(failed, Duration.ofSeconds(20)).actions())
                 .containsExactly(new Action.Stop(failed, StopReason.FAILED, new Counters(1, 3)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image: i                   | 9 | 300
+            command: [a]               | 9 | 60
+            command: [a]               | 1 | 0
+            image: i, restartDelay: 7s | 9 | 7
+            image: i, restartDelay: 7s | 1 | 7
+            """)
+    void thePauseIsFixedOrGrowsToALimit(String fields, int failures, int seconds) {
+        ProcessSpec spec = (ProcessSpec) Workloads.process("{name: p, " + fields + "}").spec().orElseThrow();
+        assertThat(PodPlanner.restartDelay(spec, failures)).hasSeconds(seconds);
     }
 
     @Test
@@ -235,7 +251,7 @@ class PodPlannerTest {
             Workload workload = Workloads.process("{name: p, image: busybox, " + field + "}");
             Rendered desired = new Rendered(Renderer.desired(workload, IDENTITY).getFirst().object(), "f1");
             PodPlanner planner = new PodPlanner(scope, (ProcessSpec) workload.spec().orElseThrow(), "", "f1",
-                    Optional.empty(), () -> desired, () -> desired, pod.map(FailureCount::of).orElse(0));
+                    Optional.empty(), () -> desired, () -> desired, pod.map(FailureCount::of).orElse(0), Turn.NONE);
             return planner.plan(pod, timers, () -> predecessor, false);
         }
     }

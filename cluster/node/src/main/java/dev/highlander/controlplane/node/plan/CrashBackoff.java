@@ -1,8 +1,13 @@
 package dev.highlander.controlplane.node.plan;
 
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.RestartDelay;
 import dev.highlander.ownership.internal.ExponentialBackoff;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The CrashLoopBackOff delay: none for the first restart, then 10 s, doubling to 5 min. A run of 10 min resets it. It
@@ -24,6 +29,15 @@ final class CrashBackoff {
     /** Returns the restart delay for a streak. */
     static Duration delay(int streak) {
         return streak <= 1 ? Duration.ZERO : ExponentialBackoff.doubling(FIRST, LONGEST).delay(streak - 1);
+    }
+
+    /** The same for a host program, whose delay may be fixed, and otherwise stays shorter. */
+    static Duration delay(Pod pod, int streak) {
+        Duration growing = delay(streak);
+        if (!HostProgram.isIn(pod.getSpec())) {
+            return growing;
+        }
+        return RestartDelay.of(pod).orElse(Collections.min(List.of(growing, RestartDelay.LONGEST)));
     }
 
     /** Formats a duration as Go does: {@code 10s}, {@code 1m20s}, {@code 5m0s}. */

@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.RestartDelay;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -234,12 +235,16 @@ final class Lifecycle {
 
     private void runAgain(Container container, ContainerState.Exited exited, boolean init) {
         // A termination by node shutdown or a reboot does not count as a crash.
-        int streak = view.excused().contains(exited.attempt()) || !ranInThisBoot(container)
-                || isRecycledHostProgram(exited)
-                        ? 0
-                        : CrashBackoff.nextStreak(exited);
-        Duration delay = CrashBackoff.delay(streak);
+        boolean excused = view.excused().contains(exited.attempt()) || !ranInThisBoot(container);
+        int streak = excused || isRecycledHostProgram(exited) ? 0 : CrashBackoff.nextStreak(exited);
+        Duration delay = excused ? Duration.ZERO : CrashBackoff.delay(pod, streak);
         Instant ready = endOf(exited.finishedAt(), delay);
+        if (view.now().isBefore(ready) && delay.isPositive() && streak == 0 && exited.exitCode() == 0 && exited.message().isEmpty()) {
+            waiting.put(container.getName(), new Obstacle(RestartDelay.REASON,
+                    "back-off " + CrashBackoff.print(delay) + " after an exit with 0", ready));
+            wakeAt(ready);
+            return;
+        }
         if (view.now().isBefore(ready)) {
             String message = "back-off " + CrashBackoff.print(delay) + " restarting failed container="
                     + container.getName()

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.host.RestartDelay;
 import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -164,6 +165,25 @@ class PodPlanTest {
         PodPlan plan = world.exited("main", 9, 9, 0, NOW.minusSeconds(1), NOW).decide();
         assertThat(World.starts(plan)).containsExactly("main#10");
         assertThat(plan.status().getContainerStatuses().getFirst().toString()).contains("reason=Recycled");
+    }
+
+    @Test
+    void aHostProgramPausesForAMinuteAtMost() {
+        world.hostProcess();
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(59), NOW.minusSeconds(59)).decide())).isEmpty();
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(60), NOW.minusSeconds(60)).decide()))
+                .containsExactly("main#10/10");
+    }
+
+    @Test
+    void aFixedPauseFollowsEveryExit() {
+        world.hostProcess().annotated(RestartDelay.ANNOTATION, "3000");
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(3), NOW.minusSeconds(3)).decide()))
+                .containsExactly("main#10/10");
+        assertThat(World.starts(world.exited("main", 0, 0, 1, NOW.minusSeconds(2), NOW.minusSeconds(2)).decide())).isEmpty();
+        PodPlan plan = world.exited("main", 0, 0, 0, NOW.minusSeconds(60), NOW).decide();
+        assertThat(plan.status().getContainerStatuses().getFirst().getState().getWaiting().getReason())
+                .isEqualTo(RestartDelay.REASON);
     }
 
     @Test

@@ -76,6 +76,11 @@ final class World {
         return this;
     }
 
+    World annotated(String name, String value) {
+        pod.editMetadata().addToAnnotations(name, value).endMetadata();
+        return this;
+    }
+
     World wentToBackground(String container, Instant start, Instant end) {
         containers.put(container,
                 new ContainerHistory(new ContainerState.Exited(new Attempt(POD, container, 9), 9, "id",

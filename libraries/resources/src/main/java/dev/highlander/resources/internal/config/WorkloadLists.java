@@ -9,6 +9,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
 import dev.highlander.resources.internal.Copies;
+import dev.highlander.resources.internal.Refusal;
 import dev.highlander.resources.schema.Binder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,12 +24,16 @@ import java.util.Map;
 public final class WorkloadLists {
     private static final int MOST_WORKLOADS = 20_000;
 
+    private static final int MOST_VALUES = 200_000;
+
     private final String namespace;
     private final Problems problems;
     private final Map<WorkloadKey, String> seen = new HashMap<>();
     /** The entries with {@code copies}, by the key that they would have without. */
     private final Map<WorkloadKey, String> copied = new HashMap<>();
     private final Map<WorkloadKind, Integer> counts = new EnumMap<>(WorkloadKind.class);
+
+    private long values;
 
     public WorkloadLists(String namespace, Problems problems) {
         this.namespace = namespace;
@@ -65,7 +70,7 @@ public final class WorkloadLists {
                                 "expected at most " + MOST_WORKLOADS + " workloads, counting each copy"));
                         return;
                     }
-                    entries.addAll(read);
+                    entries.addAll(withinValueLimit(read, path + "[" + i + "]"));
                 }
             }
             case Value.Sequence ignored ->
@@ -76,6 +81,31 @@ public final class WorkloadLists {
                 problems.add(Problem.error(list.at(), path, list.describe(),
                         "expected a list of workloads, each starting with `- `"));
         }
+    }
+
+    /** Each copy costs as much as an entry of its own. It is a refusal, because a stored file may be above the limit. */
+    private List<WorkloadFile.Entry> withinValueLimit(List<WorkloadFile.Entry> copies, String path) {
+        if (copies.isEmpty()) {
+            return copies;
+        }
+        Value fields = copies.getFirst().fields();
+        values += countValues(fields) * copies.size();
+        if (values <= MOST_VALUES || copies.size() == 1) {
+            return copies;
+        }
+        Refusal refusal = new Refusal("copies", Integer.toString(copies.size()), "expected at most " + MOST_VALUES
+                + " values in all workloads, counting each copy; lower the number, or move variables into an `envFile`");
+        problems.add(refusal.toProblem(WorkloadKind.PROCESS, fields.at(), path));
+        return copies.stream().map(copy -> new WorkloadFile.Entry(refusal.applyTo(copy.workload()), fields)).toList();
+    }
+
+    private static long countValues(Value value) {
+        return 1 + switch (value) {
+            case Value.Scalar _ -> 0;
+            case Value.Sequence list -> list.items().stream().mapToLong(WorkloadLists::countValues).sum();
+            case Value.Mapping mapping ->
+                mapping.members().values().stream().mapToLong(member -> countValues(member.value())).sum();
+        };
     }
 
     /** Returns an entry's workload or its copies; none if the entry is invalid or a name is taken. */

@@ -10,6 +10,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.workloads.controller.LocalEnvFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,6 +182,11 @@ public final class ConfigurationWatch implements AutoCloseable {
         HighlanderConfig next = loaded.config();
         Configuration.rejectRefused("the configuration", next.workloads(), loaded.warnings());
         WorkloadChanges changes = WorkloadChanges.checked(followed, loaded);
+        List<String> envFiles = LocalEnvFiles
+                .problems(Stream.concat(changes.added().stream(), changes.changed().stream()).toList());
+        if (!envFiles.isEmpty()) {
+            throw new UserError(String.join("\n", envFiles) + "; then run `highlander reload`");
+        }
         requireSame(file, "namespace", next.namespace(), started.namespace());
         if (followed.file().isEmpty()) {
             // If the new file is another tenant's, two controllers would run its workloads.

@@ -9,8 +9,13 @@ import dev.highlander.app.controller.config.ReloadSocket.Response;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.controller.LocalEnvFiles;
+import dev.highlander.workloads.controller.Rollout;
+import dev.highlander.workloads.controller.RolloutWait;
 import dev.highlander.workloads.controller.WorkloadController;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
@@ -73,7 +78,9 @@ public final class ReloadHandler implements ReloadSocket.Handler {
                 obstacle = Optional.of("the store has not taken them yet: " + ApiErrors.message(e));
             }
             if (obstacle.isEmpty()) {
-                return success(request);
+                Response inForce = success(request);
+                Duration left = Duration.ofMillis(request.timeoutMillis()).minus(time.since(start));
+                return request.awaitsPrograms() ? awaitPrograms(files.orElseThrow(), left, inForce) : inForce;
             }
             if (time.since(start).toMillis() >= request.timeoutMillis()) {
                 return Response.failure(ExitCode.SOFTWARE, "the files are not in force: " + obstacle.get());
@@ -102,11 +109,34 @@ public final class ReloadHandler implements ReloadSocket.Handler {
         if (!supply.hasCommonSettings()) {
             return Optional.empty();
         }
-        return watch.followed().files().all().stream().filter(file -> names.isEmpty() || names.contains(file.name()))
-                .flatMap(file -> file.workloads().stream()).map(Workload::key)
+        return keysIn(names).stream()
                 .filter(key -> controller.queries().progress(key).awaitsCronJob())
                 .findFirst()
                 .map(key -> "no leader has applied " + key + " yet; see `highlander describe " + key.name() + "`");
+    }
+
+    /** It waits for the unchanged workers too, so that a pipeline which is run again still fails with a broken release. */
+    private Response awaitPrograms(Set<String> names, Duration limit, Response inForce) {
+        RolloutWait wait = new RolloutWait();
+        for (WorkloadKey key : keysIn(names)) {
+            if (key.kind() == WorkloadKind.CRON_JOB) {
+                continue;
+            }
+            Rollout before = controller.queries().progress(key).rollout();
+            if (!before.suspended()) {
+                wait.add(key.namespace() + "/" + key.name(), "reload", before,
+                        () -> controller.queries().progress(key).rollout());
+            }
+        }
+        List<String> out = new ArrayList<>(inForce.out());
+        List<String> err = new ArrayList<>(inForce.err());
+        return new Response(wait.await(limit, time::nanos, out::add, err::add) ? ExitCode.OK : ExitCode.SOFTWARE, out, err);
+    }
+
+    /** The workloads of the files with these names; without any, of all files. */
+    private List<WorkloadKey> keysIn(Set<String> names) {
+        return watch.followed().files().all().stream().filter(file -> names.isEmpty() || names.contains(file.name()))
+                .flatMap(file -> file.workloads().stream()).map(Workload::key).toList();
     }
 
     private void rememberFiles() {
@@ -153,6 +183,7 @@ public final class ReloadHandler implements ReloadSocket.Handler {
 
         List<String> err = new ArrayList<>();
         watch.followed().warnings().forEach(warning -> err.add(warning.toString()));
+        LocalEnvFiles.problems(current.workloads()).forEach(problem -> err.add("warning: " + problem));
         supply.warnings().forEach(warning -> err.add("warning: " + warning));
         List<String> settings = watch.settingsForRestart();
         if (!settings.isEmpty()) {

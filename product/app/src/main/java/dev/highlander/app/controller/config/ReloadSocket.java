@@ -38,7 +38,7 @@ public final class ReloadSocket implements AutoCloseable {
 
     /** Each of the {@code files} is an absolute path or a bare name; none means all. */
     @JsonIgnoreProperties(ignoreUnknown = true)
-    public record Request(List<String> files, boolean force, long timeoutMillis) {}
+    public record Request(List<String> files, boolean force, long timeoutMillis, boolean awaitsPrograms) {}
 
     /** The command's exit code, and its lines for standard output and standard error. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -3,6 +3,7 @@ package dev.highlander.workloads.base.api;
 import dev.highlander.reconcile.internal.Rejections;
 import dev.highlander.resources.custom.Phase;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -49,7 +50,8 @@ public final class ApiErrors {
     /** The API server's own message, if there is one. */
     public static String message(RuntimeException e) {
         if (e instanceof KubernetesClientException rejection) {
-            return String.valueOf(rejection.getStatus() == null ? e.getMessage() : rejection.getStatus().getMessage());
+            String message = rejection.getStatus() == null ? e.getMessage() : rejection.getStatus().getMessage();
+            return message != null ? message : Objects.requireNonNullElse(e.getCause(), e).toString();
         }
         return e.toString();
     }

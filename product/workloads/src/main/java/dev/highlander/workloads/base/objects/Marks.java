@@ -73,6 +73,8 @@ public final class Marks {
     public static final String CLAIMED_UID = "highlander.plexobject.io/claimed-uid";
     /** Annotation: a digest of the ConfigMaps whose change restarts the workload, as its pods have them. */
     public static final String CONFIG_DIGEST = "highlander.plexobject.io/config-digest";
+    /** Annotation of a copy's pods: the number of copies, a slash and a digest of their spec, as the leader last saw them declared. */
+    public static final String COPIES = "highlander.plexobject.io/copies";
     /** Annotation of Jobs: {@link #PENDING}, then the time at which the leader let the Job start. */
     public static final String ADMITTED = "highlander.plexobject.io/admitted";
     /** Annotation of Jobs: when an operator asked to stop the run. */

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public final class DesiredStates {
     private final InstantSource clock;
     private final Map<WorkloadKey, Instant> configuredAt = new ConcurrentHashMap<>();
     private volatile Map<WorkloadKey, Workload> configured = Map.of();
+    private volatile Map<WorkloadKey, CopySet> copySets = Map.of();
     /** From a custom resource to the entries of the config file that take their spec from it. */
     private volatile Map<WorkloadKey, Set<WorkloadKey>> referrers = Map.of();
 
@@ -65,7 +67,7 @@ public final class DesiredStates {
     private volatile Map<WorkloadKey, Instant> savedAt = Map.of();
     private volatile ZoneId defaultZone = ZoneId.systemDefault();
     private volatile boolean evacuated;
-    /** Odd while an edit has reached only one of {@link #configured} and {@link #suspensions}. */
+    /** Odd while an edit has reached only some of {@link #configured}, {@link #copySets} and {@link #suspensions}. */
     private final AtomicLong edits = new AtomicLong();
     private volatile boolean severalServers;
     /** Keeps each instance stable, because {@link RenderCache} compares by identity. */
@@ -113,6 +115,7 @@ public final class DesiredStates {
         concerned.addAll(next.keySet());
         configuredAt.keySet().retainAll(next.keySet());
         edits.incrementAndGet();
+        copySets = CopySet.of(workloads);
         configured = Collections.unmodifiableMap(next);
         suspensions.configure(configured);
         edits.incrementAndGet();
@@ -123,6 +126,23 @@ public final class DesiredStates {
 
     public Set<WorkloadKey> configuredKeys() {
         return configured.keySet();
+    }
+
+    /** The copies among which a workload is; empty if it is no copy. */
+    public Optional<CopySet> copySet(WorkloadKey key) {
+        return Optional.ofNullable(copySets.get(key));
+    }
+
+    /** Reads several desired states, all of one version of the config file. */
+    public <T> T readTogether(Supplier<T> read) {
+        long before = edits.get();
+        T result = read.get();
+        if (before % 2 == 0 && before == edits.get()) {
+            return result;
+        }
+        synchronized (this) {
+            return read.get();
+        }
     }
 
     public void savedAt(Map<WorkloadKey, Instant> times) {
@@ -249,15 +269,8 @@ public final class DesiredStates {
         if (evacuated) {
             return new DesiredState.Absent(true);
         }
-        long before = edits.get();
-        DesiredState desired = withOverrides(key);
-        if (before % 2 == 0 && before == edits.get()) {
-            return desired;
-        }
         // An entry of one file must not be combined with the suspensions of another, which may have passed its own on.
-        synchronized (this) {
-            return withOverrides(key);
-        }
+        return readTogether(() -> withOverrides(key));
     }
 
     private DesiredState withOverrides(WorkloadKey key) {

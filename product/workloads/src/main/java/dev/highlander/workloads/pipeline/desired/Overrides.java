@@ -22,10 +22,12 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,15 +83,7 @@ public final class Overrides {
         this.name = "highlander-interventions-" + KubernetesFence.suffix(tenant);
         // By its name alone, so that nobody need let controllers see all ConfigMaps.
         this.informer = informers.watch(client, ConfigMap.class).inNamespace(namespace)
-                .withField("metadata.name", name).feedAll(this::concerned, changed)
-                .handler(new TenantPauseHandler()).start();
-    }
-
-    private List<WorkloadKey> concerned(ConfigMap map) {
-        return map.getMetadata().getName().equals(name)
-                ? entries(map).keySet().stream().flatMap(entry -> keyOf(entry).or(() -> pausedKeyOf(entry)).stream())
-                        .distinct().toList()
-                : List.of();
+                .withField("metadata.name", name).handler(new ChangeHandler(changed)).start();
     }
 
     /** The pause that applies to a workload, from the cache: the tenant's, or else its own. */
@@ -288,7 +282,13 @@ public final class Overrides {
         }
     }
 
-    private final class TenantPauseHandler implements ResourceEventHandler<ConfigMap> {
+    private final class ChangeHandler implements ResourceEventHandler<ConfigMap> {
+        private final Consumer<WorkloadKey> changed;
+
+        ChangeHandler(Consumer<WorkloadKey> changed) {
+            this.changed = changed;
+        }
+
         @Override
         public void onAdd(ConfigMap map) {
             compare(null, map);
@@ -305,6 +305,13 @@ public final class Overrides {
         }
 
         private void compare(@Nullable ConfigMap before, @Nullable ConfigMap after) {
+            Set<String> names = new HashSet<>(entries(before).keySet());
+            names.addAll(entries(after).keySet());
+            for (String entry : names) {
+                if (!Objects.equals(entries(before).get(entry), entries(after).get(entry))) {
+                    keyOf(entry).or(() -> pausedKeyOf(entry)).ifPresent(changed);
+                }
+            }
             if (!Objects.equals(entries(before).get(TENANT_PAUSE), entries(after).get(TENANT_PAUSE))) {
                 tenantPauseListeners.forEach(Runnable::run);
             }

@@ -33,6 +33,10 @@ public final class ProcessWork {
         this.identity = identity;
     }
 
+    static String digestOf(Workload workload) {
+        return new ProcessWork(workload, NO_SETTINGS).digest();
+    }
+
     /** The same under all settings. */
     public String digest() {
         String known = digest;

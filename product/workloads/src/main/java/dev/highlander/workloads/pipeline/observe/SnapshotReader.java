@@ -29,6 +29,7 @@ import dev.highlander.workloads.pipeline.desired.RenderCache;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
 import dev.highlander.workloads.pipeline.plan.Tracker;
+import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.provision.ImageConfigs;
 import dev.highlander.workloads.pipeline.status.StatusCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -56,6 +57,7 @@ public final class SnapshotReader {
     private final Overrides overrides;
     private final RenderCache renderings;
     private final Predecessors predecessors;
+    private final CopyTurns turns;
     private final RecordStore records;
     private final Tracker tracker;
     private final GuardCache guards;
@@ -64,7 +66,7 @@ public final class SnapshotReader {
 
     public SnapshotReader(RenderIdentity identity, InformerCache cache, PendingWrites pending,
             DesiredStates desiredStates, Overrides overrides, RenderCache renderings, Predecessors predecessors,
-            RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses, InstantSource clock) {
+            CopyTurns turns, RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses, InstantSource clock) {
         this.identity = identity;
         this.cache = cache;
         this.pending = pending;
@@ -72,6 +74,7 @@ public final class SnapshotReader {
         this.overrides = overrides;
         this.renderings = renderings;
         this.predecessors = predecessors;
+        this.turns = turns;
         this.records = records;
         this.tracker = tracker;
         this.guards = guards;
@@ -95,7 +98,8 @@ public final class SnapshotReader {
                 .anyMatch(object -> !(object instanceof Service || object instanceof Pod) && scope.owns(object));
         Snapshot.Observed observed = new Snapshot.Observed(objects, pods, jobs,
                 cache.warnings()::startFailure, cache.warnings()::lastError,
-                () -> predecessors.of(desired.valid().orElseThrow(), exists));
+                () -> predecessors.of(desired.valid().orElseThrow(), exists),
+ () -> rendering.map(turns::of).orElse(Turn.NONE));
 
         GuardReport guard = guard(key);
         WorkloadStatus previous = statuses.previous(key, resource);
@@ -127,7 +131,7 @@ public final class SnapshotReader {
                     resource,
                     desiredStates.clash(key),
                     new Snapshot.Observed(List.of(), List.of(), List.of(), _ -> Optional.empty(), _ -> "",
-                            () -> ""),
+                            () -> "", () -> Turn.NONE),
                     new Snapshot.Tracked(Map.of(), Duration.ZERO, Map.of(), guard(key), true),
                     Optional.empty(), RunHistory.EMPTY, Optional.empty(),
                     statuses.previous(key, resource), clock.instant(), desiredStates.defaultZone());

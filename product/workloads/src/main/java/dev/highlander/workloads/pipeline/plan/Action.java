@@ -47,6 +47,9 @@ public sealed interface Action {
      */
     record RecordConfig(HasMetadata object, String digest, boolean restart) implements Action {}
 
+    /** Writes {@link Turn#mark} on the pod of a copy. */
+    record RecordCopies(Pod pod, String mark) implements Action {}
+
     /** Removes the Go controller's finalizer from a pod that has ended. */
     record RemoveLegacyFinalizer(Pod pod) implements Action {}
 

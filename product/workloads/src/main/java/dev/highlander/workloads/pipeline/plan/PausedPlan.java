@@ -37,7 +37,7 @@ final class PausedPlan {
                 case UNWANTED -> !(stop.object() instanceof Pod pod && new PodFacts(pod).finished());
                 case FAILED, INTERRUPTED, COMPLETED, CANNOT_START, REBOOTED, SUSPENDED -> false;
             };
-            case Action.Create _,Action.Adopt _,Action.Fence _,Action.Retire _,Action.Orphan _,Action.RemoveLegacyFinalizer _ ->
+            case Action.Create _,Action.Adopt _,Action.Fence _,Action.Retire _,Action.Orphan _,Action.RecordCopies _,Action.RemoveLegacyFinalizer _ ->
                 false;
         };
     }

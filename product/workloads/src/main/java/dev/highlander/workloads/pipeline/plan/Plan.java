@@ -75,9 +75,10 @@ public record Plan(List<Action> actions, Optional<Phase> phase, Cause reason, St
         return is(Reason.Gone) && actions.isEmpty();
     }
 
-    /** Whether it writes more than a new leader's epoch. */
+    /** Whether it writes more than a new leader's epoch and its own notes. */
     public boolean changesObjects() {
-        return !actions.stream().allMatch(action -> action instanceof Action.Adopt || action instanceof Action.Fence);
+        return !actions.stream().allMatch(action -> action instanceof Action.Adopt || action instanceof Action.Fence
+ || action instanceof Action.RecordCopies);
     }
 
     /** Whether it would stop or replace a pod that runs. */

@@ -56,10 +56,11 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
      * @param warning the latest event that says why an object has no pod, or why a pod does not start
      * @param podError see {@link WarningEvents#lastError}
      * @param predecessor what must be gone before the workload starts pods, or an empty text; see {@link Predecessors}
+     * @param turn whether a copy has to keep its old pod; see {@link TurnRules}
      */
     public record Observed(List<HasMetadata> objects, List<Pod> pods, List<Job> jobs,
             Function<HasMetadata, Optional<Fault>> warning, Function<Pod, String> podError,
-            Supplier<String> predecessor) {}
+            Supplier<String> predecessor, Supplier<Turn> turn) {}
 
     /**
      * What the controller remembers between reconciliations.

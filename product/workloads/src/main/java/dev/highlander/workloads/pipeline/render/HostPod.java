@@ -2,9 +2,12 @@ package dev.highlander.workloads.pipeline.render;
 
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
+import dev.highlander.host.RestartDelay;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PodTemplate;
+import dev.highlander.resources.ProcessSpec;
+import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.base.objects.PodTemplates;
 import io.fabric8.kubernetes.api.model.Container;
@@ -39,6 +42,20 @@ final class HostPod {
             pod.getSpec().getNodeSelector().put(HostProgram.FAILOVER_NODE_LABEL, "true");
         }
         return pod;
+    }
+
+    /** Tells the node of the fields that only a process has. */
+    static void annotate(PodTemplateSpec pod, ProcessSpec spec) {
+        if (spec.stopAsGroup().orElse(false)) {
+            PodTemplates.annotate(pod.getMetadata(), HostProgram.STOP_AS_GROUP, "true");
+        }
+        if (spec.stdin().orElse(false)) {
+            PodTemplates.annotate(pod.getMetadata(), HostProgram.STDIN, "true");
+        }
+        if (spec.restartDelay().isPresent() && spec.restartPolicy() != RestartPolicy.Never) {
+            PodTemplates.annotate(pod.getMetadata(), RestartDelay.ANNOTATION,
+                    Long.toString(spec.restartDelay().get().toMillis()));
+        }
     }
 
     /** A host program's limits are ceilings, as under systemd. Without a request, the API server would reserve each limit. */

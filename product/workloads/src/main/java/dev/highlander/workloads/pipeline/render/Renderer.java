@@ -70,6 +70,7 @@ public final class Renderer {
     private static Pod pod(WorkloadKey key, ProcessSpec spec, RenderIdentity identity) {
         PodShape shape = new PodShape(key, spec.template(), identity, Optional.empty(), List.of());
         PodTemplateSpec template = ServerFields.applyTo(HostPod.of(shape.pod(spec.restartPolicy()), spec), spec);
+        HostPod.annotate(template, spec);
         Map<String, String> labels = new TreeMap<>(template.getMetadata().getLabels());
         labels.put(Marks.CONTROLLER_ID, identity.controllerId());
         Pod pod = new Pod();

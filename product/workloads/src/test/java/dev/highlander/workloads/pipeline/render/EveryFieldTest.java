@@ -193,7 +193,9 @@ class EveryFieldTest {
             }
         }
         // HostWorkloadsTest has the fields that cannot stand beside an image.
-        names.removeAll(Set.of("user", "envFile", "failover", "server", "startAtBoot"));
+        names.removeAll(Set.of("user", "envFile", "failover", "server", "startAtBoot", "stopAsGroup", "stdin"));
+        // These decide when a pod is replaced. PodPlannerTest and TurnRulesTest have them.
+        names.removeAll(Set.of("restartDelay", "maxUnavailable"));
         return names;
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.ProgramResult;
+import dev.highlander.host.EnvFileSyntax;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,10 +19,8 @@ import java.util.Map;
  * root can change the file and its path, root opens it, so that it need not be readable by that user.
  */
 final class EnvFile {
-    /** Below the kernel's limit for one variable. */
-    private static final int MAX_BYTES = 100 * 1024;
     /** Opening a FIFO would block. */
-    private static final String READ = "[ -f \"$0\" ] && exec head -c " + (MAX_BYTES + 1) + " <\"$0\"";
+    private static final String READ = "[ -f \"$0\" ] && exec head -c " + (EnvFileSyntax.MAX_BYTES + 1) + " <\"$0\"";
 
     private EnvFile() {}
 
@@ -40,7 +39,7 @@ final class EnvFile {
                     ? " does not exist; create it, or correct the path"
                     : " is no file that the user " + user + " can read; check its owner and mode"));
         }
-        if (result.output().getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+        if (result.output().getBytes(StandardCharsets.UTF_8).length > EnvFileSyntax.MAX_BYTES) {
             throw new LaunchFailure(source + " is larger than 100 KiB; pass large values in files of their own");
         }
         return EnvFileParser.parse(source, result.output());

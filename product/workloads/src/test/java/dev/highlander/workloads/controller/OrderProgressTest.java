@@ -1,9 +1,8 @@
-package dev.highlander.app.operate;
+package dev.highlander.workloads.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.custom.RunHistory;
-import dev.highlander.workloads.controller.Rollout;
 import dev.highlander.workloads.controller.Rollout.State;
 import java.time.Duration;
 import java.util.List;

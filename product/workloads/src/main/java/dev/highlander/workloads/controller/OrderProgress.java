@@ -1,6 +1,5 @@
-package dev.highlander.app.operate;
+package dev.highlander.workloads.controller;
 
-import dev.highlander.workloads.controller.Rollout;
 import dev.highlander.workloads.controller.Rollout.State;
 import java.time.Duration;
 import java.util.HashSet;
@@ -9,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Judges from a workload's successive rollouts whether an order has taken effect. No I/O; not thread-safe. */
+/** Judges from a workload's successive rollouts whether an order or an edit has taken effect. No I/O; not thread-safe. */
 final class OrderProgress {
     /** How long a program must stay ready, since a broken release is often ready for a moment. */
     static final Duration MIN_READY = Duration.ofSeconds(5);
