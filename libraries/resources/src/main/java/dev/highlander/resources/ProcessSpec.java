@@ -33,6 +33,6 @@ public record ProcessSpec(@Inline PodTemplate template,
 
     ProcessSpec with(PodTemplate otherTemplate, int otherMaxRestarts) {
         return new ProcessSpec(otherTemplate, otherMaxRestarts, nodeLossPolicy, startAtBoot, restartDelay,
- stopAsGroup, stdin, maxUnavailable);
+                stopAsGroup, stdin, maxUnavailable);
     }
 }

@@ -69,7 +69,8 @@ class CopiesTest {
 
     @Test
     void eachCopyCountsAgainstTheLimitOfValuesAndOnlyItsEntryIsRefused() {
-        String env = IntStream.range(0, 1500).mapToObj(i -> "V" + i + ": x").collect(Collectors.joining(", ", "{", "}"));
+        String env = IntStream.range(0, 1500).mapToObj(i -> "V" + i + ": x")
+                .collect(Collectors.joining(", ", "{", "}"));
         List<Workload> workloads = read("processes: [{name: a, copies: 100, command: [a], env: &env " + env
                 + "}, {name: b, copies: 100, command: [b], env: *env}]");
 

@@ -26,7 +26,7 @@ public final class LocalEnvFiles {
         List<String> problems = new ArrayList<>();
         for (Workload workload : workloads) {
             String file = workload.spec().filter(spec -> !spec.template().suspend())
-.flatMap(spec -> spec.template().envFile()).orElse(null);
+                    .flatMap(spec -> spec.template().envFile()).orElse(null);
             if (file != null && seen.add(file)) {
                 check(file).ifPresent(problems::add);
             }

@@ -44,7 +44,8 @@ public final class RolloutWait {
         boolean failed = false;
         try {
             while (!awaited.isEmpty() && elapsed.get().compareTo(limit) < 0) {
-                Thread.sleep(Collections.max(List.of(PERIOD, PERIOD_FOR_EACH.multipliedBy(Math.min(awaited.size(), 100)))));
+                Thread.sleep(
+                        Collections.max(List.of(PERIOD, PERIOD_FOR_EACH.multipliedBy(Math.min(awaited.size(), 100)))));
                 for (Awaited workload : List.copyOf(awaited)) {
                     if (!poll(workload, elapsed)) {
                         continue;

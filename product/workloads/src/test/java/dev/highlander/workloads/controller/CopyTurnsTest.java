@@ -36,7 +36,8 @@ class CopyTurnsTest {
         }
         cluster.until("the wait of another copy fails", () -> rollout(8).state() == Rollout.State.Failed);
         assertThat(rollout(8).message()).contains("until w-1 works (0 of 8 copies are replaced); w-1 has failed");
-        assertThat(cluster.leader().queries().reports("w-8").getFirst().details()).containsEntry("note", rollout(8).message());
+        assertThat(cluster.leader().queries().reports("w-8").getFirst().details()).containsEntry("note",
+                rollout(8).message());
 
         cluster.stopLeader();
         cluster.pass(PROOF);
@@ -94,7 +95,8 @@ class CopyTurnsTest {
     }
 
     private void configure(int copies, String release) {
-        cluster.configure(Workloads.copies("{name: w, copies: " + copies + ", image: app, args: ['" + release + " $(HIGHLANDER_COPY)']}")
+        cluster.configure(Workloads
+                .copies("{name: w, copies: " + copies + ", image: app, args: ['" + release + " $(HIGHLANDER_COPY)']}")
                 .toArray(Workload[]::new));
     }
 
@@ -103,7 +105,8 @@ class CopyTurnsTest {
     }
 
     private List<Pod> running(String release) {
-        return IntStream.rangeClosed(1, 8).boxed().flatMap(number -> cluster.kubelet.running(release + " " + number).stream()).toList();
+        return IntStream.rangeClosed(1, 8).boxed()
+                .flatMap(number -> cluster.kubelet.running(release + " " + number).stream()).toList();
     }
 
     private Rollout rollout(int number) {

@@ -197,10 +197,10 @@ final class FakeKubelet {
 
     private static String program(Pod pod) {
         String program = main(pod).getArgs().getFirst();
-for (EnvVar variable : main(pod).getEnv()) {
-program = program.replace("$(" + variable.getName() + ")", String.valueOf(variable.getValue()));
-}
-return program;
+        for (EnvVar variable : main(pod).getEnv()) {
+            program = program.replace("$(" + variable.getName() + ")", String.valueOf(variable.getValue()));
+        }
+        return program;
     }
 
     private static String path(Pod pod) {

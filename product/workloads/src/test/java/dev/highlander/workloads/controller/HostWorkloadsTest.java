@@ -106,7 +106,8 @@ class HostWorkloadsTest {
 
     @Test
     void theNodeLearnsOfAProcessesFieldsByAnnotations() {
-        Pod pod = (Pod) render(WorkloadKind.PROCESS, "stopAsGroup: true, stdin: true, restartDelay: 2s, restartPolicy: Always");
+        Pod pod = (Pod) render(WorkloadKind.PROCESS,
+                "stopAsGroup: true, stdin: true, restartDelay: 2s, restartPolicy: Always");
         assertThat(pod.getMetadata().getAnnotations()).containsEntry(HostProgram.STOP_AS_GROUP, "true")
                 .containsEntry(HostProgram.STDIN, "true");
         assertThat(RestartDelay.of(pod)).contains(Duration.ofSeconds(2));

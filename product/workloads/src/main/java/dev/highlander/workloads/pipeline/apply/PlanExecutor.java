@@ -108,7 +108,8 @@ public final class PlanExecutor {
             case Action.Orphan(HasMetadata object) ->
                 pending.written(key, api.annotate(object, Marks.ORPHANED, "true"));
             case Action.RecordConfig config -> recordConfig(snapshot, config);
-            case Action.RecordCopies(Pod pod, String mark) -> pending.written(key, api.annotate(pod, Marks.COPIES, mark));
+            case Action.RecordCopies(Pod pod, String mark) ->
+                pending.written(key, api.annotate(pod, Marks.COPIES, mark));
             case Action.RemoveLegacyFinalizer(Pod pod) -> api.removeLegacyFinalizer(pod);
             case Action.ForceDelete(Pod pod) -> forceDelete(snapshot, pod);
         }

@@ -66,7 +66,8 @@ public final class SnapshotReader {
 
     public SnapshotReader(RenderIdentity identity, InformerCache cache, PendingWrites pending,
             DesiredStates desiredStates, Overrides overrides, RenderCache renderings, Predecessors predecessors,
-            CopyTurns turns, RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses, InstantSource clock) {
+            CopyTurns turns, RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses,
+            InstantSource clock) {
         this.identity = identity;
         this.cache = cache;
         this.pending = pending;
@@ -99,7 +100,7 @@ public final class SnapshotReader {
         Snapshot.Observed observed = new Snapshot.Observed(objects, pods, jobs,
                 cache.warnings()::startFailure, cache.warnings()::lastError,
                 () -> predecessors.of(desired.valid().orElseThrow(), exists),
- () -> rendering.map(turns::of).orElse(Turn.NONE));
+                () -> rendering.map(turns::of).orElse(Turn.NONE));
 
         GuardReport guard = guard(key);
         WorkloadStatus previous = statuses.previous(key, resource);

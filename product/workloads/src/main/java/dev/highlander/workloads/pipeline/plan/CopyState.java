@@ -80,11 +80,12 @@ public record CopyState(String name, Stage stage, Instant restartedAt, Instant c
     }
 
     private CopyState ofOld(PodFacts pod) {
-boolean hasRestarted = Timestamps.orEpoch(pod.annotation(Overrides.RESTARTED_AT)).equals(restartedAt);
-return new CopyState(name, Stage.OLD, hasRestarted ? Instant.EPOCH : restartedAt, createdAt(pod), Instant.EPOCH, pod.annotation(Marks.COPIES));
-}
+        boolean hasRestarted = Timestamps.orEpoch(pod.annotation(Overrides.RESTARTED_AT)).equals(restartedAt);
+        return new CopyState(name, Stage.OLD, hasRestarted ? Instant.EPOCH : restartedAt, createdAt(pod), Instant.EPOCH,
+                pod.annotation(Marks.COPIES));
+    }
 
-private CopyState ofCurrent(PodFacts pod) {
+    private CopyState ofCurrent(PodFacts pod) {
         boolean hasProbe = PodTemplates.main(PodTemplates.of(pod.pod()).orElseThrow()).getReadinessProbe() != null;
         if (recycles(pod) && (isReady(pod) || (!hasProbe && !pod.running()))) {
             return with(Stage.NEW, pod, Instant.EPOCH, "");

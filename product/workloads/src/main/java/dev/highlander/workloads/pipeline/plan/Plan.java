@@ -78,7 +78,7 @@ public record Plan(List<Action> actions, Optional<Phase> phase, Cause reason, St
     /** Whether it writes more than a new leader's epoch and its own notes. */
     public boolean changesObjects() {
         return !actions.stream().allMatch(action -> action instanceof Action.Adopt || action instanceof Action.Fence
- || action instanceof Action.RecordCopies);
+                || action instanceof Action.RecordCopies);
     }
 
     /** Whether it would stop or replace a pod that runs. */

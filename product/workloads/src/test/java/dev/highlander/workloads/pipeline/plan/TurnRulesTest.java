@@ -42,7 +42,8 @@ class TurnRulesTest {
     void limitsTheCopiesThatAreDown(String before, @Nullable String maxUnavailable, String expected) {
         List<CopyState> copies = new ArrayList<>();
         for (char letter : before.toCharArray()) {
-            Stage stage = Map.of('o', Stage.OLD, 'd', Stage.DOWN, 'f', Stage.FAILING, 'i', Stage.IDLE).getOrDefault(letter, Stage.NEW);
+            Stage stage = Map.of('o', Stage.OLD, 'd', Stage.DOWN, 'f', Stage.FAILING, 'i', Stage.IDLE)
+                    .getOrDefault(letter, Stage.NEW);
             copies.add(new CopyState("w-" + (copies.size() + 1), stage, Instant.EPOCH, EARLIER,
                     letter == 's' ? NOW.plusSeconds(1) : EARLIER, ""));
         }
@@ -60,7 +61,8 @@ class TurnRulesTest {
     @ParameterizedTest
     @CsvSource({"3/old,false", "3/new,true", "2/old,true", "'',true"})
     void allGoTogetherOnlyIfNumberAndSpecHaveChanged(String mark, boolean waits) {
-        assertThat(waiting(old("w-1", Instant.EPOCH, mark), old("w-2", Instant.EPOCH, mark)).containsKey("w-2")).isEqualTo(waits);
+        assertThat(waiting(old("w-1", Instant.EPOCH, mark), old("w-2", Instant.EPOCH, mark)).containsKey("w-2"))
+                .isEqualTo(waits);
     }
 
     @Test
