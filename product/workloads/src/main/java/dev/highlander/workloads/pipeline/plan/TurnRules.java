@@ -51,7 +51,7 @@ public record TurnRules(List<CopyState> copies, Optional<String> maxUnavailable,
                 waiting.put(copy.name(), waitFor(awaited));
             }
         }
-        return waiting;
+        return Map.copyOf(waiting);
     }
 
     /** When the passing of time alone may next end a wait. */
