@@ -3939,6 +3939,18 @@ spec:
                   type: boolean
                   description: Whether a host program that has completed starts again after its server has rebooted, like
                     cron's @reboot; false by default.
+                restartDelay:
+                  type: string
+                  pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
+                  maxLength: 32
+                  description: A fixed pause before each restart, of at least 1s. By default the pause grows with each failure
+                    in a row.
+                stopAsGroup:
+                  type: boolean
+                  description: Whether all of a host program's processes get its stop signal at once; false by default.
+                stdin:
+                  type: boolean
+                  description: Whether a host program's standard input stays open, and empty; by default it is /dev/null.
               description: The desired state.
             status:
               type: object

@@ -86,6 +86,7 @@ reasons:
     ReconcileError: ["the controller failed to reconcile it, and retries", "the message has the error; run `highlander doctor`"]
     ReferenceMissing: ["its `workloadCRDRef` names a custom resource that does not exist, or is another tenant's", "create it, or correct the reference"]
     ReplacementRejected: ["the running pod is kept, because its guarded replacement would be rejected", "fix what the message quotes, or set [`guard.resources`](../guard/guard-operations.md#resources)"]
+    RestartDelay: ["a host program has exited with 0, and starts again after its `restartDelay`"]
     Restarting: ["a failed process's pod is being replaced"]
     RestartLimitReached: ["a process has failed more than `maxRestarts` times in a row", "fix the cause, then `highlander restart NAME`"]
     Restoring: ["it waits for the rest of a [restore](../backup.md#workloads)", "let the restore finish"]

@@ -8,6 +8,7 @@ import dev.highlander.app.controller.config.ReloadSocket.Request;
 import dev.highlander.app.controller.config.ReloadSocket.Response;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.server.servers.FormerNodes;
+import dev.highlander.workloads.controller.RolloutWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -53,8 +53,7 @@ final class ReloadCommand implements Callable<Integer> {
     boolean force;
 
     @Option(names = "--timeout", paramLabel = "TIME", description = "How long to wait for the database, the leader, and other servers' copies. Default: 30s, or 10m with --wait.")
-    @Nullable
-    String timeout;
+    String timeout = "30s";
 
     @Option(names = "--wait", description = "Also wait until the workers of these files are ready, except suspended ones. A failure shows its cause and the program's last lines.")
     boolean wait;
@@ -98,7 +97,8 @@ final class ReloadCommand implements Callable<Integer> {
     }
 
     private String timeout() {
-        return Objects.requireNonNullElse(timeout, wait ? "10m" : "30s");
+        boolean isGiven = spec.commandLine().getParseResult().hasMatchedOption("--timeout");
+        return wait && !isGiven ? Spans.format(RolloutWait.DEFAULT_TIMEOUT) : timeout;
     }
 
     private Path directory() {

@@ -112,7 +112,8 @@ class EverydayCommandsTest {
         CommandResult table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
-                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS +SCHEDULE +NEXT RUN +CAUSE");
+                .matches(
+                        "NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS +SCHEDULE +NEXT RUN +CAUSE");
         assertThat(table.out).containsPattern("default +beat +process +Running +yes +0 +\\d+s");
         assertThat(run("workloads", "-o", "name").out.lines()).containsExactly("default/beat", "default/mute",
                 "default/report");

@@ -90,7 +90,8 @@ class CopiesAndSignalsTest {
                 + ", restartPolicy: Always, restartDelay: 1h, command: [sh, -c, 'echo copy $HIGHLANDER_COPY; PROGRAM']}\n";
         Files.writeString(config, base.replace("  processes:\n", queue.replace("PROGRAM", "exec sleep 7129")));
         assertThat(reload("--wait").out()).contains("shop/queue-2 is ready");
-        assertThat(highlander("workloads", "queue", "-o", "name").out().lines()).containsExactly("shop/queue-1", "shop/queue-2");
+        assertThat(highlander("workloads", "queue", "-o", "name").out().lines()).containsExactly("shop/queue-1",
+                "shop/queue-2");
         assertThat(highlander("logs", "queue").out()).isEqualTo("queue-1 | copy 1\nqueue-2 | copy 2\n");
         assertThat(highlander("logs", "shop/*").out()).isEqualTo("queue-1 | copy 1\nqueue-2 | copy 2\n");
 
@@ -104,11 +105,13 @@ class CopiesAndSignalsTest {
         Files.writeString(env, "A=2\n");
         Printed broken = reload("--wait");
         assertThat(broken.code()).isOne();
-        assertThat(broken.err()).contains("shop/queue-1 has failed", "shop/queue-2 keeps its old program until queue-1 works");
+        assertThat(broken.err()).contains("shop/queue-1 has failed",
+                "shop/queue-2 keeps its old program until queue-1 works");
         await().until(() -> highlander("describe", "queue-1").out().contains("Next start:"));
         assertThat(highlander("workloads", "queue-2").out()).containsPattern("Running +yes .*keeps its old program");
 
-        assertThat(highlander("suspend", "shop/*", "--wait").out()).contains("queue-1 has stopped", "queue-2 has stopped");
+        assertThat(highlander("suspend", "shop/*", "--wait").out()).contains("queue-1 has stopped",
+                "queue-2 has stopped");
     }
 
     private Printed reload(String... options) {

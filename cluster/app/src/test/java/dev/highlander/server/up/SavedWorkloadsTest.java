@@ -302,7 +302,8 @@ class SavedWorkloadsTest {
         SharedWorkloads one = twoServersWith("old");
         setVersion("two", "0.10.0");
         assertThat(deploy(one, "one", "shop.yaml", "old, nodeLossPolicy: replace")).isEmpty();
-        assertThat(deploy(one, "one", "shop.yaml", "old, copies: 2, maxUnavailable: 2, restartDelay: 1s, stdin: false, stopAsGroup: false"))
+        assertThat(deploy(one, "one", "shop.yaml",
+                "old, copies: 2, maxUnavailable: 2, restartDelay: 1s, stdin: false, stopAsGroup: false"))
                 .contains("maxUnavailable", "restartDelay", "stdin", "stopAsGroup", "version 0.11.0");
         assertThat(deploy(one, "one", "shop.yaml", "old}], services: [{image: app, name: web, nodeLossPolicy: wait"))
                 .contains("`nodeLossPolicy` needs version 0.11.0", "upgrade or remove two");

@@ -197,8 +197,10 @@ final class CrontabImporter {
             jobs.note(Redirections.WARNING, name);
         }
         if (settings.failover() && kind == WorkloadKind.CRON_JOB) {
-            jobs.note("warning: with `concurrencyPolicy: Allow`, as under cron, a run holds no lease, so one on a lost server may"
-                    + " overlap with the next; remove that line where runs must not overlap", name);
+            jobs.note(
+                    "warning: with `concurrencyPolicy: Allow`, as under cron, a run holds no lease, so one on a lost server may"
+                            + " overlap with the next; remove that line where runs must not overlap",
+                    name);
         }
     }
 

@@ -194,7 +194,8 @@ public final class ImportCommand implements Callable<Integer> {
         ini.read(name(file), text, isStandardInput(file) ? null : file.toAbsolutePath().normalize().getParent());
         new SupervisordIncludes(ImportCommand::read, jobs).addTo(ini);
         SupervisordImporter.DefaultUser defaultUser = user == null
-                ? new SupervisordImporter.DefaultUser(System.getProperty("user.name"), "your account; if supervisord runs as another, pass --user")
+                ? new SupervisordImporter.DefaultUser(System.getProperty("user.name"),
+                        "your account; if supervisord runs as another, pass --user")
                 : new SupervisordImporter.DefaultUser(user, "as --user says");
         new SupervisordImporter(defaultUser, failover, Objects.requireNonNullElse(server, ""), jobs).read(ini);
     }

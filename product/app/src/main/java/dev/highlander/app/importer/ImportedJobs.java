@@ -32,7 +32,8 @@ final class ImportedJobs {
     private static final int MAX_CHARACTERS = 1 << 20;
 
     private static final int MAX_NOTED = 20;
-    private static final Pattern SECRET_NAME = Pattern.compile("(?i)PASS(WORD|WD|PHRASE)?(_|$)|_PWD$|SECRET|TOKEN|(^|_|API)KEY$|CREDENTIAL");
+    private static final Pattern SECRET_NAME = Pattern
+            .compile("(?i)PASS(WORD|WD|PHRASE)?(_|$)|_PWD$|SECRET|TOKEN|(^|_|API)KEY$|CREDENTIAL");
     private static final Pattern URL_WITH_PASSWORD = Pattern.compile("://[^/@:\\s]{0,200}+:[^/@\\s]{1,500}+@");
 
     /** The values of {@code --output}. */
@@ -106,7 +107,8 @@ final class ImportedJobs {
     private void notePasswords(JsonNode env) {
         for (Map.Entry<String, JsonNode> variable : env.properties()) {
             String value = variable.getValue().asText();
-            if (!value.isEmpty() && (SECRET_NAME.matcher(variable.getKey()).find() || URL_WITH_PASSWORD.matcher(value).find())) {
+            if (!value.isEmpty()
+                    && (SECRET_NAME.matcher(variable.getKey()).find() || URL_WITH_PASSWORD.matcher(value).find())) {
                 note("warning: `env` is no place for a password, because it is stored with the workload;"
                         + " move these to an `envFile`, or for a container to a Secret", variable.getKey());
             }

@@ -81,8 +81,9 @@ final class IniFile {
     void checkSize(Section daemon) {
         long shared = sizeOf(sections.get(DEFAULTS)) + sizeOf(daemon);
         if (shared * sections.size() > MAX_EXPANDED_CHARACTERS) {
-            throw new UserError("[DEFAULT] and [supervisord] have " + shared + " characters for each of " + sections.size()
-                    + " sections, which is more than 4 MiB together; import the programs in parts");
+            throw new UserError(
+                    "[DEFAULT] and [supervisord] have " + shared + " characters for each of " + sections.size()
+                            + " sections, which is more than 4 MiB together; import the programs in parts");
         }
     }
 

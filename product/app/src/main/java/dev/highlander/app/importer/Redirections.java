@@ -8,7 +8,8 @@ final class Redirections {
             + " remove the redirection";
 
     /** Standard error to a file, alone or together with standard output. */
-    private static final Pattern OF_ERRORS = Pattern.compile("(\\s2|&)>>?+\\s*+[^&\\s]|>\\s*+[^&\\s][^|;&>]*+(?<=2)>&1");
+    private static final Pattern OF_ERRORS = Pattern
+            .compile("(\\s2|&)>>?+\\s*+[^&\\s]|>\\s*+[^&\\s][^|;&>]*+(?<=2)>&1");
 
     private Redirections() {}
 

@@ -68,8 +68,9 @@ final class SupervisordImporter {
             } catch (NotImportable e) {
                 jobs.leaveOut(section.at(), new NotImportable("[" + section.name() + "]: " + e.getMessage()));
                 if (jobs.leftOut() > MAX_LEFT_OUT) {
-                    throw new UserError("more than " + MAX_LEFT_OUT + " sections cannot be imported; correct them, such as "
-                            + section.at() + ": " + e.getMessage());
+                    throw new UserError(
+                            "more than " + MAX_LEFT_OUT + " sections cannot be imported; correct them, such as "
+                                    + section.at() + ": " + e.getMessage());
                 }
             }
         }
@@ -77,7 +78,8 @@ final class SupervisordImporter {
 
     private void readGroup(IniFile.Section group, IniFile ini) {
         jobs.warn(group.at(),
-                "[" + group.name() + "] is dropped; to address its programs as 'NAME/*', import them with --namespace NAME");
+                "[" + group.name()
+                        + "] is dropped; to address its programs as 'NAME/*', import them with --namespace NAME");
         dropKeys(group, Set.of("programs"));
         IniFile.Setting programs = group.settings().get("programs");
         for (String listed : programs == null ? new String[0] : programs.value().split(",", -1)) {
@@ -132,11 +134,15 @@ final class SupervisordImporter {
                     + " put variables other than PATH, HOME and USER into an `envFile`");
         }
         if (!section.settings().containsKey("user")) {
-            DefaultUser user = program.user().isEmpty() ? defaultUser : new DefaultUser(program.user(), "the user of [supervisord]");
+            DefaultUser user = program.user().isEmpty()
+                    ? defaultUser
+                    : new DefaultUser(program.user(), "the user of [supervisord]");
             jobs.note("these name no user, and will run as " + user.name() + ", " + user.source(), name);
         }
         if (program.ignoresDaemonUmask()) {
-            jobs.note("warning: the umask of [supervisord] is wider than 022, and is not taken; if these need it, give them a `umask`", name);
+            jobs.note(
+                    "warning: the umask of [supervisord] is wider than 022, and is not taken; if these need it, give them a `umask`",
+                    name);
         }
         if (Redirections.hideErrors(process.command()) && process.command().matches("(?s)\\S*sh\\s.*")) {
             jobs.note(Redirections.WARNING, name);
@@ -186,7 +192,8 @@ final class SupervisordImporter {
             }
         });
         if (section.name().equals("supervisord") && section.settings().containsKey("minfds")) {
-            jobs.warn(section.at(), "`minfds` is dropped; a program that needs it gets the prefix `prlimit, --nofile=N`");
+            jobs.warn(section.at(),
+                    "`minfds` is dropped; a program that needs it gets the prefix `prlimit, --nofile=N`");
         }
     }
 

@@ -82,14 +82,14 @@ final class SupervisordIncludes {
         for (String part : pattern.split("/", -1)) {
             List<Path> next = new ArrayList<>();
             for (Path path : found) {
- countPath();
+                countPath();
                 if (part.chars().noneMatch(c -> c == '*' || c == '?' || c == '[')) {
                     next.add(path.resolve(part));
                 } else if (Files.isDirectory(path)) {
                     try (DirectoryStream<Path> entries = Files.newDirectoryStream(path,
                             part.replaceAll("[{}\\\\]", "\\\\$0"))) {
                         for (Path entry : entries) {
- countPath();
+                            countPath();
                             if (part.startsWith(".") || !String.valueOf(entry.getFileName()).startsWith(".")) {
                                 next.add(entry);
                             }
@@ -104,7 +104,8 @@ final class SupervisordIncludes {
 
     private void countPath() {
         if (++paths > MAX_PATHS) {
-            throw new UserError("the patterns of [include] cover more than " + MAX_PATHS + " paths together; import the files one by one");
+            throw new UserError("the patterns of [include] cover more than " + MAX_PATHS
+                    + " paths together; import the files one by one");
         }
     }
 }

@@ -27,7 +27,8 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
     private static final int USUAL_UMASK = 022;
     private static final Set<String> TRUE = Set.of("true", "yes", "on", "1");
     private static final Set<String> FALSE = Set.of("false", "no", "off", "0");
-    private static final Map<String, String> SIGNAL_NUMBERS = Map.of("1", "HUP", "2", "INT", "3", "QUIT", "6", "ABRT", "9", "KILL", "10", "USR1", "12", "USR2", "15", "TERM");
+    private static final Map<String, String> SIGNAL_NUMBERS = Map.of("1", "HUP", "2", "INT", "3", "QUIT", "6", "ABRT",
+            "9", "KILL", "10", "USR1", "12", "USR2", "15", "TERM");
 
     String name() {
         return section.name().substring("program:".length()).strip();
@@ -64,7 +65,8 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
 
         String directory = hasDirectory() ? expand(section, "directory", ofDaemon("directory"), values) : "/";
         if (directory.startsWith("\"") || directory.startsWith("'")) {
-            throw new NotImportable("`directory` is in quotes, which supervisord takes as part of the name; remove them");
+            throw new NotImportable(
+                    "`directory` is in quotes, which supervisord takes as part of the name; remove them");
         }
         if (!directory.startsWith("/") && !SupervisordText.hasReferences(directory)) {
             throw new NotImportable("`directory` is `" + directory
@@ -200,8 +202,9 @@ record SupervisordProgram(IniFile.Section section, String group, IniFile.Section
         IniFile.Setting setting = daemon.settings().get("environment");
         return setting == null
                 ? new LinkedHashMap<>()
-                : SupervisordText.variables(SupervisordText.expand("environment", expand(daemon, "environment", "", Map.of()),
-                        name -> valueOf(name, setting, Map.of())));
+                : SupervisordText
+                        .variables(SupervisordText.expand("environment", expand(daemon, "environment", "", Map.of()),
+                                name -> valueOf(name, setting, Map.of())));
     }
 
     private Map<String, Object> names() {

@@ -83,8 +83,6 @@ public final class LogsCommand extends ConsoleCommand {
     @Option(names = "--timestamps", description = "Begin each line with its time.")
     boolean timestamps;
 
-    
-
     @Override
     Optional<WorkloadSelection> selection() {
         return Optional.of(new WorkloadSelection(List.of(name), choice.namespace));
@@ -122,7 +120,8 @@ public final class LogsCommand extends ConsoleCommand {
     /** Without {@code --follow}, one workload comes after the other. It fails only if none has a log. */
     private int showGroup(ConsoleClient console, List<JsonNode> workloads) throws IOException, InterruptedException {
         if (run != null || attempt != null || pod != null) {
-            throw new UserError("--run, --attempt and --pod choose a log of one workload; name that instead of " + name);
+            throw new UserError(
+                    "--run, --attempt and --pod choose a log of one workload; name that instead of " + name);
         }
         List<Source> sources = new ArrayList<>();
         for (WorkloadGroups.Member member : WorkloadGroups.singly(workloads)) {
@@ -258,7 +257,8 @@ public final class LogsCommand extends ConsoleCommand {
                 waiting = false;
             } catch (IOException | UserError | ConsoleException e) {
                 // A deployment may remove one workload of a group.
-                boolean isRemoved = !workload.equals(name) && e instanceof ConsoleException refused && refused.code() == 404;
+                boolean isRemoved = !workload.equals(name) && e instanceof ConsoleException refused
+                        && refused.code() == 404;
                 if (!isRemoved && !isTransient(e, begun)) {
                     throw e;
                 }
@@ -270,18 +270,18 @@ public final class LogsCommand extends ConsoleCommand {
             }
         }
 
-    private void printLogSource(HttpHeaders headers) {
-        if (source(headers).equals(printedSource)) {
-            return;
+        private void printLogSource(HttpHeaders headers) {
+            if (source(headers).equals(printedSource)) {
+                return;
+            }
+            printedSource = source(headers);
+            String pods = headers.firstValue("X-Highlander-Pods").orElse("1");
+            if (pod == null && !pods.equals("1") && !pods.equals("0")) {
+                err().println("highlander: log of " + printedSource + "; choose another of the " + pods
+                        + " pods with --pod");
+                err().flush();
+            }
         }
-        printedSource = source(headers);
-        String pods = headers.firstValue("X-Highlander-Pods").orElse("1");
-        if (pod == null && !pods.equals("1") && !pods.equals("0")) {
-            err().println("highlander: log of " + printedSource + "; choose another of the " + pods
-                    + " pods with --pod");
-            err().flush();
-        }
-    }
 
     }
 }

@@ -35,10 +35,12 @@ public abstract class OrderCommand extends ConsoleCommand {
     }
 
     /** Runs before the command is sent for a workload, and throws if it must not be. */
-    void check(ConsoleClient console, String name, Map<String, String> query) throws IOException, InterruptedException {}
+    void check(ConsoleClient console, String name, Map<String, String> query)
+            throws IOException, InterruptedException {}
 
     /** Prints the response to the order for one workload, and returns the exit code. */
-    int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response) throws IOException, InterruptedException {
+    int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response)
+            throws IOException, InterruptedException {
         out().println(response.path("message").asText());
         return ExitCode.OK;
     }
@@ -75,7 +77,8 @@ public abstract class OrderCommand extends ConsoleCommand {
         query.putAll(parameters);
         try {
             check(console, name, chosen);
-            return report(console, name, chosen, console.order("api/workloads/" + name + "/" + order(), order(), query));
+            return report(console, name, chosen,
+                    console.order("api/workloads/" + name + "/" + order(), order(), query));
         } catch (ConsoleException e) {
             if (e.code() == 404) {
                 throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
@@ -95,7 +98,8 @@ public abstract class OrderCommand extends ConsoleCommand {
         WaitOptions waiting = new WaitOptions();
 
         @Override
-        void check(ConsoleClient console, String name, Map<String, String> query) throws IOException, InterruptedException {
+        void check(ConsoleClient console, String name, Map<String, String> query)
+                throws IOException, InterruptedException {
             waiting.beforeOrder(console, order(), name, query);
         }
 
@@ -211,7 +215,8 @@ public abstract class OrderCommand extends ConsoleCommand {
         }
 
         @Override
-        int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response) throws IOException, InterruptedException {
+        int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response)
+                throws IOException, InterruptedException {
             if (!wait) {
                 return super.report(console, name, query, response);
             }

@@ -49,7 +49,9 @@ public abstract class PauseCommand extends ConsoleCommand {
             out().println(send(console, "api/", Map.of()));
         }
         for (String name : names) {
-            out().println(WorkloadGroups.isWildcard(name) ? sendToEach(console, WorkloadGroups.find(console, choice, name)) : workload(console, name));
+            out().println(WorkloadGroups.isWildcard(name)
+                    ? sendToEach(console, WorkloadGroups.find(console, choice, name))
+                    : workload(console, name));
         }
         return ExitCode.OK;
     }
@@ -74,7 +76,8 @@ public abstract class PauseCommand extends ConsoleCommand {
         }
     }
 
-    private String sendToEach(ConsoleClient console, List<JsonNode> workloads) throws IOException, InterruptedException {
+    private String sendToEach(ConsoleClient console, List<JsonNode> workloads)
+            throws IOException, InterruptedException {
         List<String> messages = new ArrayList<>();
         for (WorkloadGroups.Member member : WorkloadGroups.singly(workloads)) {
             messages.add(send(console, "api/workloads/" + member.name() + "/", member.query()));

@@ -52,7 +52,8 @@ public final class SignalCommand extends ConsoleCommand {
         Map<String, String> query = new LinkedHashMap<>(chosen);
         query.put("name", signal);
         try {
-            out().println(console.order("api/workloads/" + workload + "/signal", "signal", query).path("message").asText());
+            out().println(
+                    console.order("api/workloads/" + workload + "/signal", "signal", query).path("message").asText());
             return ExitCode.OK;
         } catch (ConsoleException e) {
             if (e.code() == HttpURLConnection.HTTP_BAD_METHOD) {

@@ -75,7 +75,7 @@ final class WorkloadGroups {
             throw new UserError(name + " is in the namespaces " + String.join(", ", namespaces)
                     + "; write it as NAMESPACE/" + name);
         }
-        found.sort(Comparator.comparing(WorkloadGroups::entryOf).thenComparing(each -> nameOf(each).length())
+        found.sort(Comparator.comparing(WorkloadGroups::entryOf).thenComparingInt(each -> nameOf(each).length())
                 .thenComparing(WorkloadGroups::nameOf));
         return found;
     }

@@ -84,7 +84,8 @@ public final class WorkloadsCommand extends ConsoleCommand {
 
     /** A group is printed as a list, however many it has. */
     private boolean isOneByName(List<JsonNode> workloads) {
-        return names.size() == 1 && workloads.size() == 1 && !WorkloadGroups.includes(names.getFirst(), workloads.getFirst());
+        return names.size() == 1 && workloads.size() == 1
+                && !WorkloadGroups.includes(names.getFirst(), workloads.getFirst());
     }
 
     private void warnOfConfigFile(ConsoleClient console) throws IOException, InterruptedException {
@@ -110,14 +111,15 @@ public final class WorkloadsCommand extends ConsoleCommand {
         }
         return all.stream()
                 .filter(workload -> choice.includes(workload, names.stream().anyMatch(
-                        name -> name.startsWith(workload.path("namespace").asText() + "/") && isCalled(workload, name))))
+                        name -> name.startsWith(workload.path("namespace").asText() + "/")
+                                && isCalled(workload, name))))
                 .filter(workload -> names.isEmpty() || names.stream().anyMatch(name -> isCalled(workload, name)))
                 .sorted(ORDER).toList();
     }
 
     private static boolean isCalled(JsonNode workload, String name) {
         return name.equals(workload.path("name").asText()) || name.equals(fullName(workload))
- || WorkloadGroups.includes(name, workload)
+                || WorkloadGroups.includes(name, workload)
                 || (name.endsWith("/" + workload.path("name").asText()) && WorkloadStatusView.Kind.ofPrefix(name)
                         .filter(kind -> kind.type().equals(workload.path("type").asText())).isPresent());
     }

@@ -89,7 +89,8 @@ class SupervisordImportTest {
             ''       | ''          | option | will run as option, as --user says: a
             """)
     void aProgramAlwaysGetsAUser(String ofProgram, String ofDaemon, String user, String note) throws IOException {
-        Result result = importText("[supervisord]\n" + ofDaemon + "\n[program:a]\ncommand=a\n" + ofProgram, "--user", "option");
+        Result result = importText("[supervisord]\n" + ofDaemon + "\n[program:a]\ncommand=a\n" + ofProgram, "--user",
+                "option");
         assertThat(processes(result).at("/0/user").asText()).isEqualTo(user);
         assertThat(result.err()).contains(note);
     }
@@ -111,14 +112,16 @@ class SupervisordImportTest {
 
     @Test
     void passwordsAreNamedButNotShown() throws IOException {
-        Result result = importText("[program:a]\ncommand=a\nenvironment=DB_PASSWORD=s3cret,URL=\"db://me:s3cret@host\",PASSENGERS=2");
+        Result result = importText(
+                "[program:a]\ncommand=a\nenvironment=DB_PASSWORD=s3cret,URL=\"db://me:s3cret@host\",PASSENGERS=2");
         assertThat(result.err()).contains("Secret: DB_PASSWORD, URL\n").doesNotContain("s3cret");
     }
 
     @Test
     void valuesAreReadAsSupervisordReadsThem() throws IOException {
         JsonNode process = processes(importText(
-                "[supervisord]\nenvironment=F=\"%%%%Y\"\n[program:a]\ncommand=a\ndirectory=%(here)s/..\nstopsignal=6")).get(0);
+                "[supervisord]\nenvironment=F=\"%%%%Y\"\n[program:a]\ncommand=a\ndirectory=%(here)s/..\nstopsignal=6"))
+                .get(0);
         assertThat(process.at("/env/F").asText()).isEqualTo("%Y");
         assertThat(process.path("workingDir").asText()).isEqualTo(String.valueOf(folder.getParent()));
         assertThat(process.at("/lifecycle/stopSignal").asText()).isEqualTo("SIGABRT");
@@ -135,8 +138,10 @@ class SupervisordImportTest {
 
     @Test
     void limitsCountTheWholeInput() throws IOException {
-        String programs = IntStream.range(0, 100).mapToObj(i -> "[program:p" + i + "]\ncommand=x\n").collect(Collectors.joining());
-        assertThat(importText("[DEFAULT]\nk=" + "v".repeat(50_000) + "\n" + programs).err()).contains("more than 4 MiB together");
+        String programs = IntStream.range(0, 100).mapToObj(i -> "[program:p" + i + "]\ncommand=x\n")
+                .collect(Collectors.joining());
+        assertThat(importText("[DEFAULT]\nk=" + "v".repeat(50_000) + "\n" + programs).err())
+                .contains("more than 4 MiB together");
         assertThat(importText(programs + "[include]\nfiles=" + "a/b/c/d/e/f/g/h/i/j ".repeat(10_001)).err())
                 .contains("more than 100000 paths together");
     }
@@ -228,7 +233,8 @@ class SupervisordImportTest {
                 "[program:a]\ncommand=a $$ $HOME\n[program:b]\ncommand=b\nenvironment=P=\"pa$$word\"");
 
         assertThat(processes(result)).hasSize(1);
-        assertThat(processes(result).at("/0/script/commands/0").asText()).isEqualTo("trap '' PIPE; exec a '$$' '$HOME'");
+        assertThat(processes(result).at("/0/script/commands/0").asText())
+                .isEqualTo("trap '' PIPE; exec a '$$' '$HOME'");
         assertThat(result.err()).contains("not imported: [program:b]: the variable `P`", "`envFile`");
     }
 

@@ -57,7 +57,8 @@ class LogTailTest {
     void aLongLineIsPrintedWholeAndOnce() throws IOException {
         String text = "x".repeat(3_000_000) + "\n";
         for (int poll = 0; poll < 2; poll++) {
-            tail.printNew(new ByteArrayInputStream(("2027-01-01T00:00:00.5Z " + text).getBytes(StandardCharsets.UTF_8)));
+            tail.printNew(
+                    new ByteArrayInputStream(("2027-01-01T00:00:00.5Z " + text).getBytes(StandardCharsets.UTF_8)));
         }
         assertThat(printed.toString()).hasSize(text.length()).containsOnlyOnce("\n");
     }

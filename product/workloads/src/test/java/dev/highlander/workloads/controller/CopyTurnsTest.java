@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader replaces copies in turn. Closing the cluster checks that no number ran twice at once. */
 @Timeout(180)
@@ -22,6 +24,8 @@ class CopyTurnsTest {
 
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();
+
+    private String fields = "suspend: false";
 
     CopyTurnsTest() throws InterruptedException {}
 
@@ -55,8 +59,10 @@ class CopyTurnsTest {
         }
     }
 
-    @Test
-    void aRestartBeginsWithOneCopyAndASuspensionReachesAll() {
+    @ParameterizedTest
+    @ValueSource(strings = {"guard: {enabled: false}", "command: [app], guard: {}"})
+    void aRestartBeginsWithOneCopyAndASuspensionReachesAll(String guard) {
+        fields = guard;
         start(8);
         IntStream.rangeClosed(1, 8).forEach(number -> cluster.leader().orders().restart(key(number)));
         cluster.until("the first has restarted", () -> cluster.kubelet.started("old 1").size() == 2);
@@ -96,7 +102,8 @@ class CopyTurnsTest {
 
     private void configure(int copies, String release) {
         cluster.configure(Workloads
-                .copies("{name: w, copies: " + copies + ", image: app, args: ['" + release + " $(HIGHLANDER_COPY)']}")
+                .copies("{name: w, " + fields + ", copies: " + copies + ", image: app, args: ['" + release
+                        + " $(HIGHLANDER_COPY)']}")
                 .toArray(Workload[]::new));
     }
 

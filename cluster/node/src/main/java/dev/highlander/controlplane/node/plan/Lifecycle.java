@@ -239,7 +239,8 @@ final class Lifecycle {
         int streak = excused || isRecycledHostProgram(exited) ? 0 : CrashBackoff.nextStreak(exited);
         Duration delay = excused ? Duration.ZERO : CrashBackoff.delay(pod, streak);
         Instant ready = endOf(exited.finishedAt(), delay);
-        if (view.now().isBefore(ready) && delay.isPositive() && streak == 0 && exited.exitCode() == 0 && exited.message().isEmpty()) {
+        if (view.now().isBefore(ready) && delay.isPositive() && streak == 0 && exited.exitCode() == 0
+                && exited.message().isEmpty()) {
             waiting.put(container.getName(), new Obstacle(RestartDelay.REASON,
                     "back-off " + CrashBackoff.print(delay) + " after an exit with 0", ready));
             wakeAt(ready);

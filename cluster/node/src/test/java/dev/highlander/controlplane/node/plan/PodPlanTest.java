@@ -170,7 +170,8 @@ class PodPlanTest {
     @Test
     void aHostProgramPausesForAMinuteAtMost() {
         world.hostProcess();
-        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(59), NOW.minusSeconds(59)).decide())).isEmpty();
+        assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(59), NOW.minusSeconds(59)).decide()))
+                .isEmpty();
         assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(60), NOW.minusSeconds(60)).decide()))
                 .containsExactly("main#10/10");
     }
@@ -180,7 +181,8 @@ class PodPlanTest {
         world.hostProcess().annotated(RestartDelay.ANNOTATION, "3000");
         assertThat(World.starts(world.exited("main", 9, 9, 1, NOW.minusSeconds(3), NOW.minusSeconds(3)).decide()))
                 .containsExactly("main#10/10");
-        assertThat(World.starts(world.exited("main", 0, 0, 1, NOW.minusSeconds(2), NOW.minusSeconds(2)).decide())).isEmpty();
+        assertThat(World.starts(world.exited("main", 0, 0, 1, NOW.minusSeconds(2), NOW.minusSeconds(2)).decide()))
+                .isEmpty();
         PodPlan plan = world.exited("main", 0, 0, 0, NOW.minusSeconds(60), NOW).decide();
         assertThat(plan.status().getContainerStatuses().getFirst().getState().getWaiting().getReason())
                 .isEqualTo(RestartDelay.REASON);

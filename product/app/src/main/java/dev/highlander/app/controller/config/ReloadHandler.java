@@ -130,7 +130,8 @@ public final class ReloadHandler implements ReloadSocket.Handler {
         }
         List<String> out = new ArrayList<>(inForce.out());
         List<String> err = new ArrayList<>(inForce.err());
-        return new Response(wait.await(limit, time::nanos, out::add, err::add) ? ExitCode.OK : ExitCode.SOFTWARE, out, err);
+        return new Response(wait.await(limit, time::nanos, out::add, err::add) ? ExitCode.OK : ExitCode.SOFTWARE, out,
+                err);
     }
 
     /** The workloads of the files with these names; without any, of all files. */

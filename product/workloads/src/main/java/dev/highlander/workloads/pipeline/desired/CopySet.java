@@ -33,7 +33,8 @@ public final class CopySet {
         Map<WorkloadKey, CopySet> sets = new HashMap<>();
         for (List<Workload> copies : byEntry.values()) {
             copies.sort(
-                    Comparator.comparingInt((Workload copy) -> copy.key().name().length()).thenComparing(Workload::key));
+                    Comparator.comparingInt((Workload copy) -> copy.key().name().length())
+                            .thenComparing(Workload::key));
             CopySet set = new CopySet(copies);
             copies.forEach(copy -> sets.put(copy.key(), set));
         }

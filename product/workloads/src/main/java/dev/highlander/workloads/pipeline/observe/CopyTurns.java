@@ -23,6 +23,8 @@ import java.util.Optional;
 
 /** Applies the {@link TurnRules} to the informer cache, and finds the copies whose wait is over. Thread-safe. */
 public final class CopyTurns {
+    private static final Duration REUSE = Duration.ofSeconds(1);
+
     private final InformerCache cache;
     private final DesiredStates desired;
     private final Overrides overrides;
@@ -33,6 +35,11 @@ public final class CopyTurns {
     private final Map<WorkloadKey, Known> known;
     /** The copies that were told to wait, and have not been woken since. */
     private final Map<WorkloadKey, Boolean> waiting;
+
+    /** By the key of a set's first copy. */
+    private final Map<WorkloadKey, Decision> decisions;
+
+    private record Decision(TurnRules rules, Map<String, Turn> held) {}
 
     private record Known(Rendering rendering, List<Object> inputs, CopyState state) {}
 
@@ -49,6 +56,7 @@ public final class CopyTurns {
         this.clock = clock;
         this.known = memory.newMap();
         this.waiting = memory.newMap();
+        this.decisions = memory.newMap();
     }
 
     /** The turn of a workload with that rendering. It looks at the other copies only if this one is old. */
@@ -69,8 +77,8 @@ public final class CopyTurns {
                 return free;
             }
             // Before the others are read, so that none of their later changes is missed.
-            waiting.put(key, true);
-            return rules(set).waiting().getOrDefault(key.name(), free);
+            boolean waitedBefore = waiting.put(key, true) != null;
+            return (waitedBefore ? decideUnlessHeld(set, key) : decide(set)).held.getOrDefault(key.name(), free);
         });
     }
 
@@ -80,23 +88,40 @@ public final class CopyTurns {
         if (set == null || set.copies().stream().noneMatch(copy -> waiting.containsKey(copy.key()))) {
             return new Due(List.of(), Optional.empty());
         }
-        TurnRules rules = desired.readTogether(() -> rules(set));
-        Map<String, Turn> held = rules.waiting();
+        Decision decision = desired.readTogether(() -> decideUnlessHeld(set, key));
         List<WorkloadKey> due = new ArrayList<>();
         for (Workload copy : set.copies()) {
-            if (!held.containsKey(copy.key().name()) && !copy.key().equals(key) && waiting.remove(copy.key()) != null) {
+            if (!decision.held.containsKey(copy.key().name()) && !copy.key().equals(key)
+                    && waiting.remove(copy.key()) != null) {
                 due.add(copy.key());
             }
         }
-        return new Due(due, rules.nextChange().map(time -> Duration.between(rules.now(), time)));
+        return new Due(due, decision.rules.nextChange().map(time -> Duration.between(decision.rules.now(), time)));
     }
 
-    private TurnRules rules(CopySet set) {
+    /** A recent decision will do for a copy that it holds and that has not changed. Only a fresh one lets a copy go, or fails a wait. */
+    private Decision decideUnlessHeld(CopySet set, WorkloadKey key) {
+        Decision last = decisions.get(set.copies().getFirst().key());
+        Turn turn = last == null ? null : last.held.get(key.name());
+        if (last == null || turn == null || turn.failed()) {
+            return decide(set);
+        }
+        boolean isRecent = Duration.between(last.rules.now(), clock.instant()).abs().compareTo(REUSE) < 0;
+        boolean isSame = turn.mark().equals(TurnRules.mark(set.copies().size(), set.digest()))
+                && last.rules.maxUnavailable().equals(set.maxUnavailable())
+                && stateOf(key).filter(last.rules.copies()::contains).isPresent();
+        return isRecent && isSame ? last : decide(set);
+    }
+
+    private Decision decide(CopySet set) {
         List<CopyState> states = new ArrayList<>();
         for (Workload copy : set.copies()) {
             stateOf(copy.key()).ifPresent(states::add);
         }
-        return new TurnRules(states, set.maxUnavailable(), set.digest(), clock.instant());
+        TurnRules rules = new TurnRules(states, set.maxUnavailable(), set.digest(), clock.instant());
+        Decision decision = new Decision(rules, rules.waiting());
+        decisions.put(set.copies().getFirst().key(), decision);
+        return decision;
     }
 
     // An unchanged workload keeps its rendering.

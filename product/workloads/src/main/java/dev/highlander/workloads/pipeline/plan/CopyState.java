@@ -9,7 +9,6 @@ import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.base.objects.Timestamps;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.base.runs.PodFields;
-import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.pipeline.desired.Overrides;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.render.Safeguards;
@@ -100,9 +99,9 @@ public record CopyState(String name, Stage stage, Instant restartedAt, Instant c
         return this;
     }
 
-    /** A standby's pod is no sign that the copy works. */
+    /** A guarded pod is ready only while it holds the lease. */
     private static boolean isReady(PodFacts pod) {
-        return pod.running() && pod.ready() && !GuardedPod.isAtGate(pod.pod());
+        return pod.running() && pod.ready();
     }
 
     /** A worker that exits with 0 to start again is never ready for long. */

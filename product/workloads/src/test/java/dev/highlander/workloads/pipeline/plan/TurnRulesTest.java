@@ -41,7 +41,8 @@ class TurnRulesTest {
             """)
     void limitsTheCopiesThatAreDown(String before, @Nullable String maxUnavailable, String expected) {
         List<CopyState> copies = new ArrayList<>();
-        for (char letter : before.toCharArray()) {
+        for (int i = 0; i < before.length(); i++) {
+            char letter = before.charAt(i);
             Stage stage = Map.of('o', Stage.OLD, 'd', Stage.DOWN, 'f', Stage.FAILING, 'i', Stage.IDLE)
                     .getOrDefault(letter, Stage.NEW);
             copies.add(new CopyState("w-" + (copies.size() + 1), stage, Instant.EPOCH, EARLIER,
