@@ -9,6 +9,7 @@ import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
 import java.util.List;
@@ -54,6 +55,9 @@ final class NotificationSection {
         for (Workload workload : config.workloads()) {
             known.add(workload.key().name());
             known.add(workload.key().namespace() + "/" + workload.key().name());
+            String entry = Copies.entryOf(workload).orElse(workload.key().name());
+            known.add(entry);
+            known.add(workload.key().namespace() + "/" + entry);
         }
         List<Receiver> receivers = config.notifications().receivers();
         for (int i = 0; i < receivers.size(); i++) {

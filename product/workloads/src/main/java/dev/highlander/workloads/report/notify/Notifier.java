@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,11 +115,13 @@ public final class Notifier {
         marks.keySet().removeIf(name -> deleted.test(name.replace(STILL_SUSPENDED, ""))
                 && !ServerProblem.isMarkName(name) && !ofReceivers.contains(name));
         misrouted.clear();
-        unmatched = Routing.unmatched(settings.receivers(), keys);
-        AmbiguousNames names = new AmbiguousNames(keys);
+        Set<WorkloadKey> named = new HashSet<>(keys);
+        keys.forEach(key -> named.add(observer.entryOf(key)));
+        unmatched = Routing.unmatched(settings.receivers(), named);
+        AmbiguousNames names = new AmbiguousNames(named);
         scanReceivers(settings.receivers(), names, now);
         for (WorkloadKey key : keys) {
-            tryScan(key, names.contains(key.name()), settings, now);
+            tryScan(key, names.contains(key.name()) || names.contains(observer.entryOf(key).name()), settings, now);
         }
         for (WorkloadKey job : observer.removedJobs(keys)) {
             tryScan(job, keys.stream().anyMatch(key -> key.name().equals(job.name())), settings, now);
@@ -135,7 +138,7 @@ public final class Notifier {
 
     private void scan(WorkloadKey key, boolean isAmbiguous, NotificationConfig settings, long now) {
         String name = WorkloadObserver.name(key);
-        Routing routing = Routing.of(settings.receivers(), observer.annotation(key));
+        Routing routing = Routing.of(settings.receivers(), observer.annotation(key)).asCopyOf(observer.entryOf(key));
         if (routing.namesUnknownReceiver() && misrouted.size() < MAX_MISROUTED) {
             misrouted.add(name);
         }

@@ -10,14 +10,20 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Chooses a workload's receivers. {@code chosen} has the names in its annotation. Pure. */
-record Routing(List<Receiver> all, List<String> chosen) {
+/** Chooses a workload's receivers. {@code chosen} has the names in its annotation, and {@code aliases} those of its entry if it is a copy. Pure. */
+record Routing(List<Receiver> all, List<String> chosen, List<String> aliases) {
     static final String ANNOTATION = "highlander.plexobject.io/notify";
     private static final String NONE = "none";
 
     static Routing of(List<Receiver> all, String annotation) {
         return new Routing(all,
-                Stream.of(annotation.split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).toList());
+                Stream.of(annotation.split(",", -1)).map(String::strip).filter(name -> !name.isEmpty()).toList(),
+                List.of());
+    }
+
+    /** The same for one of the copies of this entry. */
+    Routing asCopyOf(WorkloadKey entry) {
+        return new Routing(all, chosen, names(entry));
     }
 
     /** The receivers of problems that belong to no workload. */
@@ -29,7 +35,7 @@ record Routing(List<Receiver> all, List<String> chosen) {
     List<Receiver> receivers(WorkloadKey key) {
         boolean defaults = !chosen.contains(NONE)
                 && all.stream().noneMatch(receiver -> !receiver.isPing() && chosen.contains(receiver.name()));
-        List<String> names = names(key);
+        List<String> names = namesAndAliases(key);
         return all.stream().filter(receiver -> chosen.contains(receiver.name())
                 || receiver.workloads().map(listed -> !Collections.disjoint(listed, names)).orElse(defaults)).toList();
     }
@@ -37,8 +43,9 @@ record Routing(List<Receiver> all, List<String> chosen) {
     /** Whether a receiver gets a workload only because it lists its name without a namespace. */
     boolean isByBareName(Receiver receiver, WorkloadKey key) {
         List<String> listed = receiver.workloads().orElse(List.of());
-        return !chosen.contains(receiver.name())
-                && names(key).stream().filter(listed::contains).toList().equals(List.of(key.name()));
+        List<String> matches = namesAndAliases(key).stream().filter(listed::contains).toList();
+        return !chosen.contains(receiver.name()) && !matches.isEmpty()
+                && matches.stream().noneMatch(name -> name.contains("/"));
     }
 
     boolean namesUnknownReceiver() {
@@ -58,6 +65,10 @@ record Routing(List<Receiver> all, List<String> chosen) {
             }
         }
         return unmatched;
+    }
+
+    private List<String> namesAndAliases(WorkloadKey key) {
+        return Stream.concat(names(key).stream(), aliases.stream()).toList();
     }
 
     private static List<String> names(WorkloadKey key) {

@@ -14,6 +14,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.internal.Copies;
 import dev.highlander.workloads.base.api.LogTail;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Timestamps;
@@ -100,6 +101,12 @@ public final class WorkloadObserver {
         return kept == null
                 ? null
                 : Notice.of(NoticeType.StillSuspended, name(key), kept.since().getEpochSecond(), kept.message(), "");
+    }
+
+    /** The key with the name that the config file gives a process with copies; for any other workload its own. */
+    WorkloadKey entryOf(WorkloadKey key) {
+        String name = desired.entry(key).flatMap(Copies::entryOf).orElse(key.name());
+        return new WorkloadKey(key.kind(), key.namespace(), name);
     }
 
     String annotation(WorkloadKey key) {

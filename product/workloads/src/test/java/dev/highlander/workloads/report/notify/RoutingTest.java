@@ -62,4 +62,14 @@ class RoutingTest {
     private static Receiver receiver(String name, MessageFormat format, Optional<List<String>> workloads) {
         return new Receiver(name, format, Optional.empty(), Optional.of("URL"), false, workloads, Optional.empty());
     }
+
+    @Test
+    void theNameOfAnEntryCoversItsCopies() {
+        WorkloadKey copy = new WorkloadKey(WorkloadKind.PROCESS, "shop", "backup-2");
+        WorkloadKey entry = new WorkloadKey(WorkloadKind.PROCESS, "shop", "backup");
+        List<Receiver> all = List.of(receiver("team", MessageFormat.json, Optional.of(List.of("shop/backup"))));
+        Routing routing = Routing.of(all, "");
+        assertThat(routing.asCopyOf(entry).receivers(copy)).isEqualTo(routing.receivers(entry))
+                .isNotEqualTo(routing.receivers(copy));
+    }
 }
