@@ -7,6 +7,7 @@ import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
 import dev.highlander.host.PodNotice;
 import dev.highlander.host.ProgramLock;
+import dev.highlander.host.RestartDelay;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
@@ -99,6 +100,17 @@ class HostWorkloadsTest {
 
         assertThat(ProgramLock.of(pod.getSpec()).orElseThrow().leaseDuration()).hasSeconds(15);
         assertThat(pod.getSpec().getInitContainers()).isEmpty();
+    }
+
+    @Test
+    void theNodeLearnsOfAProcessesFieldsByAnnotations() {
+        Pod pod = (Pod) render(WorkloadKind.PROCESS,
+                "stopAsGroup: true, stdin: true, restartDelay: 2s, restartPolicy: Always");
+        assertThat(pod.getMetadata().getAnnotations()).containsEntry(HostProgram.STOP_AS_GROUP, "true")
+                .containsEntry(HostProgram.STDIN, "true");
+        assertThat(RestartDelay.of(pod)).contains(Duration.ofSeconds(2));
+        assertThat(render(WorkloadKind.PROCESS, "stopAsGroup: false, stdin: false"))
+                .isEqualTo(render(WorkloadKind.PROCESS, "args: []"));
     }
 
     @Test
