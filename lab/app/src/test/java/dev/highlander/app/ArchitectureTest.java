@@ -234,9 +234,9 @@ class ArchitectureTest {
         String planners = failover + ".(GuardPlanner|GuardPlan|GuardAction|LostPods|VolumeMoves|HolderEvidence)"
                 + nested;
         String readers = ".*[.](GuardObserver|ClusterCache|ClusterReads|(Node|Volume|Storage)Reader|NodeHeartbeats"
-                + "|LeaseFollower|WatchedLeases|GuardEvents|DetachWait)" + nested;
+                + "|LeaseFollower|LockFollower|WatchedLeases|GuardEvents|DetachWait)" + nested;
         String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness"
-                + "|Holds|RemovalTrial|LeaseCollector|SupersededPods|Switchover|LeasePauses)" + nested;
+                + "|Holds|RemovalTrial|LeaseCollector|SupersededPods|Switchover|LeasePauses|ServerLeaseFollowers)" + nested;
         String listers = ".*[.](LeaseWatch|LeaseUsers)" + nested;
         noClasses().that().resideInAnyPackage(deciding).and()
                 .haveNameNotMatching(String.join("|", readers, writers, listers)).should()

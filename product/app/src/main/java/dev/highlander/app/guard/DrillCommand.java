@@ -31,6 +31,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -195,7 +196,7 @@ public final class DrillCommand implements Callable<Integer> {
         out.flush();
         confirm();
         if (LockRecords.serverOf(lease).isPresent()) {
-            out.println("PASSED: " + new HostDrill(client, drill, time).run(guarded.getValue(), lease,
+            out.println("PASSED: " + new HostDrill(client, drill, time, InstantSource.system()).run(guarded.getValue(), lease,
                     allowSameNode || withoutStandby, Objects.requireNonNullElse(timeout, START_ALLOWANCE)));
             return ExitCode.OK;
         }

@@ -5,6 +5,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.workloads.guard.failover.Switchover;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class SwitchoverCommand extends ConsoleCommand {
     private String switchOver(InjectedInCluster cluster, InjectedWorkload workload) {
         try {
             return workload.key() + ": "
-                    + Switchover.request(cluster.client(), workload.pods(), Optional.ofNullable(successor));
+                    + Switchover.request(cluster.client(), workload.pods(), Optional.ofNullable(successor), InstantSource.system().instant());
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new ConsoleException(409, workload.key() + " cannot switch over: " + e.getMessage());
         }

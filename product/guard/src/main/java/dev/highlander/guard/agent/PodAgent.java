@@ -45,7 +45,6 @@ public final class PodAgent implements Agent.Listener {
     private static final Duration QUICK = Duration.ofSeconds(1);
 
     private final OwnProcess process;
-    private final TimeSource time;
     private final AgentStartup startup;
     private final Duration duration;
     private final boolean belongsToJob;
@@ -72,7 +71,6 @@ public final class PodAgent implements Agent.Listener {
             InstantSource clock) throws IOException {
         PodFiles files = PodFiles.OWN;
         this.process = process;
-        this.time = time;
         this.startup = new AgentStartup(files);
         this.duration = leaseDuration(environment);
         String name = required(environment, Variable.POD_NAME.name());

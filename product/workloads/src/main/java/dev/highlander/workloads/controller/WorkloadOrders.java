@@ -351,7 +351,7 @@ public final class WorkloadOrders {
     */
     public String switchover(WorkloadKey key, Optional<String> successor) {
         try {
-            return key + ": " + Switchover.request(client, context.podsOf(key), successor);
+            return key + ": " + Switchover.request(client, context.podsOf(key), successor, clock.instant());
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }

@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +78,7 @@ class UnfencedVolumeTest {
                 Map.of("main", GuardedPods.RUNNING));
         RemoteLeaseObject lease = GuardedPods.hold(cluster.client, holder, LEASE);
         assertThatThrownBy(() -> Switchover.request(cluster.client,
-                List.of(holder, GuardedPods.running(GuardedPods.of("standby", "node", spec))), Optional.empty()))
+                List.of(holder, GuardedPods.running(GuardedPods.of("standby", "node", spec))), Optional.empty(), Instant.EPOCH))
                 .hasMessageContainingAll("node is silent", "volume data is unfenced");
         assertThat(lease.read().orElseThrow().get(LeaseRecord.Field.SWITCHOVER)).isEmpty();
     }

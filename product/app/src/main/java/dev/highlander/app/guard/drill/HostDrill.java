@@ -10,11 +10,12 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
 /** Restarts a program with {@code failover} on another server. A lease belongs to all of a server's programs, so a drill lets none expire. */
-public record HostDrill(KubernetesClient client, FailoverDrill lock, TimeSource time) {
+public record HostDrill(KubernetesClient client, FailoverDrill lock, TimeSource time, InstantSource clock) {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** Returns what has happened, in a sentence. Throws if the program is not ready on another server in time. */
@@ -22,7 +23,7 @@ public record HostDrill(KubernetesClient client, FailoverDrill lock, TimeSource 
             throws IOException, InterruptedException {
         long began = time.nanos();
         try {
-            String _ = Switchover.request(client, pods, Optional.empty());
+            String _ = Switchover.request(client, pods, Optional.empty(), clock.instant());
         } catch (Switchover.ImpossibleException e) {
             throw new IOException(e.getMessage(), e);
         }

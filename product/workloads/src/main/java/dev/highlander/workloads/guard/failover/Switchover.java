@@ -49,7 +49,7 @@ public final class Switchover {
      * @param successor a standby; any if empty
      * @return what will happen, in a sentence
      */
-    public static String request(KubernetesClient client, List<Pod> pods, Optional<String> successor)
+    public static String request(KubernetesClient client, List<Pod> pods, Optional<String> successor, Instant now)
             throws IOException, ImpossibleException {
         List<String> leases = pods.stream().flatMap(pod -> GuardedPod.lease(pod).stream()).distinct().toList();
         if (leases.size() != 1) {
@@ -69,7 +69,7 @@ public final class Switchover {
                 }
                 // Its next copy avoids a server on which a lease was lost.
                 LeaseRecord leaving = record.with(Field.SWITCHOVER, LeaseRecord.ANYBODY).with(Field.LOST_POD_UID, "")
-                        .with(Field.LOST_NODE, record.get(Field.NODE)).with(Field.LOST_AT, Instant.now().toString());
+                        .with(Field.LOST_NODE, record.get(Field.NODE)).with(Field.LOST_AT, now.toString());
                 if (lease.write(leaving).isPresent()) {
                     return restartElsewhere(client, pods, record);
                 }
