@@ -236,7 +236,8 @@ class ArchitectureTest {
         String readers = ".*[.](GuardObserver|ClusterCache|ClusterReads|(Node|Volume|Storage)Reader|NodeHeartbeats"
                 + "|LeaseFollower|LockFollower|WatchedLeases|GuardEvents|DetachWait)" + nested;
         String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness"
-                + "|Holds|RemovalTrial|LeaseCollector|SupersededPods|Switchover|LeasePauses|ServerLeaseFollowers)" + nested;
+                + "|Holds|RemovalTrial|LeaseCollector|SupersededPods|Switchover|LeasePauses|ServerLeaseFollowers)"
+                + nested;
         String listers = ".*[.](LeaseWatch|LeaseUsers)" + nested;
         noClasses().that().resideInAnyPackage(deciding).and()
                 .haveNameNotMatching(String.join("|", readers, writers, listers)).should()

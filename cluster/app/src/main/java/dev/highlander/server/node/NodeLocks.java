@@ -2,7 +2,6 @@ package dev.highlander.server.node;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.highlander.controlplane.apiserver.objects.Result;
 import dev.highlander.controlplane.node.ProgramLocks;
 import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.GateOptions;
@@ -53,7 +52,8 @@ public final class NodeLocks implements ProgramLocks, AutoCloseable {
     private final TimeSource time;
     private final InstantSource clock;
     /** The thread that renews a lease must not wait for a log. */
-    private final ExecutorService logger = Executors.newSingleThreadExecutor(Thread.ofVirtual().name("server-lease-log").factory());
+    private final ExecutorService logger = Executors
+            .newSingleThreadExecutor(Thread.ofVirtual().name("server-lease-log").factory());
     private volatile @Nullable Connection connection;
     private volatile Consumer<PodUid> kill = _ -> {
         throw new IllegalStateException("the node has not started yet");
@@ -88,7 +88,8 @@ public final class NodeLocks implements ProgramLocks, AutoCloseable {
             return new Result.Waiting("its server does not hold its lease yet", LEASE_POLL);
         }
         ObjectMeta metadata = pod.getMetadata();
-        LockRequest request = new LockRequest(metadata.getNamespace(), lock.name(), metadata.getName(), metadata.getUid(),
+        LockRequest request = new LockRequest(metadata.getNamespace(), lock.name(), metadata.getName(),
+                metadata.getUid(),
                 pod.getSpec().getNodeName(), lock.workOf(pod));
         ServerGuard.Start start = StartClaim.isMade(pod) ? ServerGuard.Start.FIRST : ServerGuard.Start.BEFORE_CLAIM;
         return switch (server.take(request, epoch, attempt > 0 ? ServerGuard.Start.RESTART : start)) {
@@ -137,14 +138,16 @@ public final class NodeLocks implements ProgramLocks, AutoCloseable {
     private synchronized ServerGuard guard() throws IOException {
         ServerGuard server = guard;
         if (server == null) {
-            Files.createDirectories(LEASES, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createDirectories(LEASES,
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             if (!RootPaths.onlyRootCanChange(LEASES)) {
                 throw new IOException(LEASES + " can be changed by another account than root; delete it");
             }
             if (Files.notExists(idFile())) {
                 Files.writeString(idFile(), UUID.randomUUID().toString());
             }
-            server = new ServerGuard(stateDirectory(), () -> requireNonNull(connection).node(), this::send, this::killProgram,
+            server = new ServerGuard(stateDirectory(), () -> requireNonNull(connection).node(), this::send,
+                    this::killProgram,
                     time, clock, line -> logger.execute(() -> log.info("{}", line)));
             guard = server;
         }

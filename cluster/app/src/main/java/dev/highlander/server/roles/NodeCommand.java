@@ -145,7 +145,8 @@ public final class NodeCommand implements Callable<Integer> {
                         new Runtimes(directory, System.getenv(), clock,
                                 Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
-                        KubernetesVersion.gitVersion(Version.text()), Map.of(), NodeOptions.DEFAULT_PODS).with(services).with(locks)
+                        KubernetesVersion.gitVersion(Version.text()), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
+                        .with(locks)
                         .withDoor(kubeletServer.port()).evictingAt(thresholds);
                 NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
                         manifests == null ? options : options.withManifests(manifests), clock, time));

@@ -142,7 +142,9 @@ final class Running implements AutoCloseable {
         processes.ifPresent(ChildProcesses::close);
         if (agent.isPresent() && upgrading) {
             Set<PodUid> locked = agent.get().podsWithLocks();
-            agent.get().drainOnly(pod -> pod.containers().containsKey(GuardedPod.AGENT) || locked.contains(pod.record().uid()), output::line, forced);
+            agent.get().drainOnly(
+                    pod -> pod.containers().containsKey(GuardedPod.AGENT) || locked.contains(pod.record().uid()),
+                    output::line, forced);
         } else if (agent.isPresent()) {
             agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
         }

@@ -84,8 +84,9 @@ class ServerLeaseTest {
     private List<ProcessHandle> startTwoWorkers(String lease) throws Exception {
         StringBuilder config = new StringBuilder("storageType: memory\nworkloads:\n  processes:\n");
         for (String name : List.of("one", "two")) {
-            config.append("  - {name: " + name + ", failover: true, guard: {leaseDuration: " + lease + "}, workingDir: '"
-                    + folder + "', command: [sh, -c, '" + WORKER + "', " + name + "]}\n");
+            config.append(
+                    "  - {name: " + name + ", failover: true, guard: {leaseDuration: " + lease + "}, workingDir: '"
+                            + folder + "', command: [sh, -c, '" + WORKER + "', " + name + "]}\n");
         }
         Files.writeString(folder.resolve("up.yaml"), config);
         Files.createFile(folder.resolve("log"));
@@ -97,7 +98,8 @@ class ServerLeaseTest {
     private void startUp() throws IOException {
         ups.add(ChildUp.start(folder.resolve("up-" + ups.size()), Map.of(), List.of(), "--config",
                 folder.resolve("up.yaml").toString(), "--data-dir", folder.resolve("data").toString(), "--api-port",
-                Integer.toString(apiPort), "--store", "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres"));
+                Integer.toString(apiPort), "--store",
+                "postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres"));
         ups.getLast().awaitAnnounced();
     }
 

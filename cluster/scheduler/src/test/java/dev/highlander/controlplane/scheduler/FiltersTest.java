@@ -6,9 +6,7 @@ import static dev.highlander.controlplane.scheduler.World.taint;
 import static dev.highlander.controlplane.scheduler.World.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.scheduler.model.PodFacts;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.Map;

@@ -196,8 +196,9 @@ public final class DrillCommand implements Callable<Integer> {
         out.flush();
         confirm();
         if (LockRecords.serverOf(lease).isPresent()) {
-            out.println("PASSED: " + new HostDrill(client, drill, time, InstantSource.system()).run(guarded.getValue(), lease,
-                    allowSameNode || withoutStandby, Objects.requireNonNullElse(timeout, START_ALLOWANCE)));
+            out.println("PASSED: "
+                    + new HostDrill(client, drill, time, InstantSource.system()).run(guarded.getValue(), lease,
+                            allowSameNode || withoutStandby, Objects.requireNonNullElse(timeout, START_ALLOWANCE)));
             return ExitCode.OK;
         }
         DrillResult result = drill.run(lease, scope, Objects.requireNonNullElse(timeout,

@@ -61,7 +61,8 @@ public final class SwitchoverCommand extends ConsoleCommand {
     private String switchOver(InjectedInCluster cluster, InjectedWorkload workload) {
         try {
             return workload.key() + ": "
-                    + Switchover.request(cluster.client(), workload.pods(), Optional.ofNullable(successor), InstantSource.system().instant());
+                    + Switchover.request(cluster.client(), workload.pods(), Optional.ofNullable(successor),
+                            InstantSource.system().instant());
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new ConsoleException(409, workload.key() + " cannot switch over: " + e.getMessage());
         }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -42,7 +43,7 @@ final class FakeLeases implements ApiConnection {
     }
 
     synchronized LeaseRecord get(String name) {
-        return leases.get(name);
+        return Objects.requireNonNull(leases.get(name), name);
     }
 
     /** Replaces a Lease by one with a new uid, as a restore does. */

@@ -73,7 +73,8 @@ class LocksSimulationTest {
             }
 
             void restart() throws IOException {
-                locks = new Locks(directory, api, other -> live && other.equals(current()), _ -> {}, InstantSource.fixed(NOW));
+                locks = new Locks(directory, api, other -> live && other.equals(current()), _ -> {},
+                        InstantSource.fixed(NOW));
             }
 
             ServerEpoch current() {
@@ -137,11 +138,13 @@ class LocksSimulationTest {
                 return;
             }
             ServerEpoch epoch = server.current();
-            LockResult result = server.locks.take(new LockRequest("default", LOCK, pod.name, pod.name, "namesake", ""), epoch,
+            LockResult result = server.locks.take(new LockRequest("default", LOCK, pod.name, pod.name, "namesake", ""),
+                    epoch,
                     pod.next);
             boolean claimFails = pod.next == Start.BEFORE_CLAIM && api.deletedPods.contains(pod.name);
             // The gate starts nothing under an epoch that has ended.
-            if (result instanceof LockResult.Taken(long number) && !claimFails && server.live && server.current().equals(epoch)) {
+            if (result instanceof LockResult.Taken(long number) && !claimFails && server.live
+                    && server.current().equals(epoch)) {
                 assertThat(pods).as("seed %d: no other program runs", seed).noneMatch(other -> other.running);
                 assertThat(number).as("seed %d: the number", seed)
                         .isGreaterThanOrEqualTo(pod.name.equals(lastPod) ? lastNumber : lastNumber + 1);

@@ -95,7 +95,8 @@ class ServerGuardTest {
 
     private Epoch takeLock() throws IOException {
         Epoch epoch = awaitEpoch();
-        assertThat(guard.take(new LockRequest("default", "lock", "pod", "pod", "a", ""), epoch, ServerGuard.Start.BEFORE_CLAIM))
+        assertThat(guard.take(new LockRequest("default", "lock", "pod", "pod", "a", ""), epoch,
+                ServerGuard.Start.BEFORE_CLAIM))
                 .isInstanceOf(LockResult.Taken.class);
         return epoch;
     }

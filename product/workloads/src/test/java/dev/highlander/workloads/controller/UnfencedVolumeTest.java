@@ -78,7 +78,8 @@ class UnfencedVolumeTest {
                 Map.of("main", GuardedPods.RUNNING));
         RemoteLeaseObject lease = GuardedPods.hold(cluster.client, holder, LEASE);
         assertThatThrownBy(() -> Switchover.request(cluster.client,
-                List.of(holder, GuardedPods.running(GuardedPods.of("standby", "node", spec))), Optional.empty(), Instant.EPOCH))
+                List.of(holder, GuardedPods.running(GuardedPods.of("standby", "node", spec))), Optional.empty(),
+                Instant.EPOCH))
                 .hasMessageContainingAll("node is silent", "volume data is unfenced");
         assertThat(lease.read().orElseThrow().get(LeaseRecord.Field.SWITCHOVER)).isEmpty();
     }

@@ -78,7 +78,8 @@ final class CopyRules {
         if (program.failsOver() && serverHad("freeze_up", copy, leaseBegin, latest)) {
             return "freeze_up";
         }
-        if (program.failsOver() && evidence.lease < OUTLASTS_RESTART && serverHad("kill_up", copy, leaseBegin, latest)) {
+        if (program.failsOver() && evidence.lease < OUTLASTS_RESTART
+                && serverHad("kill_up", copy, leaseBegin, latest)) {
             return "kill_up";
         }
         String order = program.isWorker() ? useOrder(copy, earliest - AFTER_ORDER, latest) : null;

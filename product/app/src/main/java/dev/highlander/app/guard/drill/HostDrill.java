@@ -32,13 +32,15 @@ public record HostDrill(KubernetesClient client, FailoverDrill lock, TimeSource 
             if (next != null && isReady(pods.getFirst().getMetadata().getNamespace(), next)) {
                 String server = next.get(Field.NODE);
                 if (server.equals(before.get(Field.NODE)) && !allowSameServer) {
-                    throw new IOException("the program has started on server " + server + " again; see `highlander servers`");
+                    throw new IOException(
+                            "the program has started on server " + server + " again; see `highlander servers`");
                 }
                 return "the program was ready on server " + server + " after " + time.since(began).toMillis() + " ms";
             }
             Thread.sleep(POLL);
         }
-        throw new IOException("the program was not ready again within " + Spans.format(timeout) + "; see `highlander workloads`");
+        throw new IOException(
+                "the program was not ready again within " + Spans.format(timeout) + "; see `highlander workloads`");
     }
 
     private boolean isReady(String namespace, LeaseRecord held) {

@@ -26,18 +26,22 @@ class LockFollowerTest {
     private static final Duration LEASE = Duration.ofSeconds(15);
     private static final ServerEpoch EPOCH = new ServerEpoch("server.a.1f-15000-0", 3);
     private static final String LOCK = "default/web";
-    private static final LeaseRecord SERVER = new LeaseRecord("", Map.of(Field.HOLDER, "a", Field.EPOCH, "3")).lasting(LEASE);
+    private static final LeaseRecord SERVER = new LeaseRecord("", Map.of(Field.HOLDER, "a", Field.EPOCH, "3"))
+            .lasting(LEASE);
 
     private final ManualTime time = new ManualTime();
     private final Map<String, LeaseWatch.Seen> leases = new HashMap<>();
     private final WatchedLeases watch = new WatchedLeases(name -> Optional.ofNullable(leases.get(name)), time);
     private final ServerLeaseFollowers servers = new ServerLeaseFollowers(leases, () -> true, watch,
-            name -> new LeaseFollower(ServerEpoch.NAMESPACE, name, each -> new Stored(ServerEpoch.NAMESPACE + "/" + each),
+            name -> new LeaseFollower(ServerEpoch.NAMESPACE, name,
+                    each -> new Stored(ServerEpoch.NAMESPACE + "/" + each),
                     watch, (_, _, _) -> Map.of(), 0, time),
-            (name, record) -> !this.writesFail && new Stored(ServerEpoch.NAMESPACE + "/" + name).write(record).isPresent(),
+            (name, record) -> !this.writesFail
+                    && new Stored(ServerEpoch.NAMESPACE + "/" + name).write(record).isPresent(),
             time.clock());
     private final LockFollower follower = new LockFollower("default", "web", new Stored(LOCK), watch, servers, time);
-    private final Pod pod = new PodBuilder().withNewMetadata().withName("web-1").withUid("uid").endMetadata().withNewSpec()
+    private final Pod pod = new PodBuilder().withNewMetadata().withName("web-1").withUid("uid").endMetadata()
+            .withNewSpec()
             .withNodeSelector(Map.of(HostProgram.NODE_LABEL, "true", HostProgram.LEASE_NODE_LABEL, "true"))
             .addNewContainer().endContainer().endSpec().build();
     private boolean writesFail;
