@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.docker.DockerRuntime;
+import dev.highlander.controlplane.node.runtime.process.InstalledGate;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
+import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -64,6 +66,9 @@ final class NodeFixture {
     }
 
     static NodeFixture withProcesses(Path directory, UnaryOperator<NodeOptions> options) throws Exception {
+        if (NativeGate.isBuilt()) {
+            InstalledGate.in(directory.resolve("node"));
+        }
         return new NodeFixture(directory, () -> ProcessRuntime.open(directory.resolve("node"), InstantSource.system()),
                 options);
     }

@@ -61,7 +61,7 @@ class HostProgramsTest {
 
     HostProgramsTest(@TempDir Path directory) throws Exception {
         this.directory = Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        installGate(directory.resolve("node"));
+        InstalledGate.in(directory.resolve("node"));
         this.runtime = ProcessRuntime.open(directory.resolve("node"), InstantSource.system(), machine);
         runtime.open(new PodRecord(pod, "default", "job", 0, Duration.ofMinutes(5), Instant.now()));
     }
@@ -376,7 +376,7 @@ class HostProgramsTest {
         String disk = Files.createDirectory(directory.resolve("disk")).toString();
         assertThat(Machine.run(List.of("mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", disk)).exitCode()).isZero();
         try {
-            installGate(Path.of(disk));
+            InstalledGate.in(Path.of(disk));
             Launcher launcher = new Launcher(machine.with(machine.isolation(), Cgroups.NONE),
                     new PodDirectories(Path.of(disk)), Optional.empty());
             Launch launch = script(mode, "cat /dev/zero >disk/ballast 2>/dev/null; exit 7").build();
@@ -462,11 +462,6 @@ class HostProgramsTest {
         Path inner = Files.createDirectories(directory.resolve("private/inner"));
         Files.setPosixFilePermissions(directory.resolve("private"), PosixFilePermissions.fromString("rwx------"));
         assertThat(startError(as("daemon", "", "ls").workingDirectory(inner.toString()))).contains("may not enter it");
-    }
-
-    private static void installGate(Path node) throws IOException {
-        Files.createDirectories(ProcessRuntime.programs(node));
-        NativeGate.install(ProcessRuntime.gate(node));
     }
 
     private LaunchBuilder as(String user, String envFile, String script) {
