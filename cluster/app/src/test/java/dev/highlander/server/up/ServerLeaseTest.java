@@ -24,11 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Faults of the process that renews a server's lease. The workers' own log shows every start and overlap. */
+/** Faults of the process that renews a server's lease. The workers' own log shows every start, by its PID, and every overlap. */
 @Tag("integration")
 @Timeout(600)
 class ServerLeaseTest {
-    private static final String WORKER = "exec 9>>$0.lock; flock -n 9 || echo OVERLAP >>log; echo $$ >>log; exec sleep 2000";
+    private static final String WORKER = "exec 9>>$0.lock; flock -n 9 || echo OVERLAP >>log; "
+            + "cut -d\" \" -f4 /proc/self/stat >>log; exec sleep 2000";
 
     private final Path folder;
     private final PostgresServer postgres;

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class ServerPlacementTest {
     private static final Map<String, String> LABELS = Map.of(HostProgram.NODE_LABEL, "true",
-            HostProgram.FAILOVER_NODE_LABEL, "true",
+            HostProgram.LEASE_NODE_LABEL, "true",
             "highlander.plexobject.io/api-port", "6443");
     private static final Duration LEASE = Duration.ofMinutes(1);
 

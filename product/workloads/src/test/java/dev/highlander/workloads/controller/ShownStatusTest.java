@@ -43,14 +43,15 @@ class ShownStatusTest {
         Pod second = run();
         cluster.pass(Duration.ofMinutes(1));
         cluster.until("it has timed out", () -> cluster.status("c").lastError().contains("DeadlineExceeded"));
+        cluster.until("the run has ended", () -> cluster.status("c").activeJobs() == 0);
         cluster.until("the exit is that run's", () -> lastExit().pod().equals(second.getMetadata().getName()));
-        assertThat(lastExit().message()).contains("DeadlineExceeded");
 
         cluster.leader().orders().suspend(KEY);
         cluster.until("it is suspended", () -> cluster.status("c").phase() == Phase.Suspended);
         WorkloadStatus suspended = cluster.status("c");
         assertThat(suspended.healthy()).isFalse();
         assertThat(suspended.lastError()).contains("DeadlineExceeded");
+        assertThat(lastExit().message()).contains("DeadlineExceeded");
     }
 
     @Test

@@ -209,8 +209,9 @@ final class ControllerPod extends PodModel implements ClusterReads {
             }
             case GuardAction.RemovePod remove -> {
                 if (cluster.webhookOutages == 0) {
-                    remove.marker().getMetadata().setCreationTimestamp(Cluster.timestamp(cluster.now()));
-                    cluster.markers.add(remove.marker());
+                    Pod marker = remove.marker().orElseThrow();
+                    marker.getMetadata().setCreationTimestamp(Cluster.timestamp(cluster.now()));
+                    cluster.markers.add(marker);
                 }
                 GuardedPodModel pod = cluster.guarded(remove.pod().getMetadata().getName()).orElseThrow();
                 cluster.checker.removed(pod);

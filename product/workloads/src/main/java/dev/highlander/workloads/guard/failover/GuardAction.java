@@ -23,7 +23,7 @@ public sealed interface GuardAction {
      *
      * @param marker to create first, if another node accepts the pod; see {@link NodeMarkers}
      */
-    record RemovePod(Pod pod, RemovalCause cause, Pod marker) implements GuardAction {}
+    record RemovePod(Pod pod, RemovalCause cause, Optional<Pod> marker) implements GuardAction {}
 
     /** Keeps Kubernetes from evicting a pod whose lost node may still write its volume. */
     record KeepPod(Pod pod) implements GuardAction {}

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.host.StartClaim;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.ApiWriter;
@@ -79,11 +78,10 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 placement.steer(key, pod);
                 api.openGate(pod);
             }
-            case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
-                // ServerPlacement keeps a program with failover off the lost node without a marker.
-                if (!StartClaim.isRequired(pod)
+            case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Optional<Pod> marker) -> {
+                if (marker.isPresent()
                         && cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
-                    holds.markNode(marker);
+                    holds.markNode(marker.get());
                 }
                 api.forceDeleteGuarded(pod);
                 reportRemoval(pod, cause, subject);

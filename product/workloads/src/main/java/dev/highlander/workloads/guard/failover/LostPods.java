@@ -1,5 +1,6 @@
 package dev.highlander.workloads.guard.failover;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.workloads.base.objects.LostNodeTolerations;
 import dev.highlander.workloads.base.objects.PodContainers;
 import dev.highlander.workloads.base.objects.Timestamps;
@@ -109,8 +110,11 @@ final class LostPods {
 
     /** The pod's owner creates the next one at once, so a hold has to come first. */
     private static GuardPlan removal(GuardSnapshot snapshot, Pod pod, RemovalCause cause) {
-        GuardPlan removal = GuardPlan
-                .of(new GuardAction.RemovePod(pod, cause, NodeMarkers.lostNode(snapshot.target(), pod)));
+        // ServerPlacement keeps a program with failover off the lost node without a marker.
+        Optional<Pod> marker = HostProgram.failsOver(pod.getSpec())
+                ? Optional.empty()
+                : Optional.of(NodeMarkers.lostNode(snapshot.target(), pod));
+        GuardPlan removal = GuardPlan.of(new GuardAction.RemovePod(pod, cause, marker));
         return Hold.of(snapshot.target(), pod, snapshot.volumes().of(pod), pod.getSpec().getNodeName())
                 .map(removal::under).orElse(removal);
     }
@@ -258,7 +262,7 @@ final class LostPods {
             }
             if (lease.noNewPod().isPresent()) {
                 GuardPlan wait = runsOn(holder, lease.noNewPod().get().reason());
-                return lease.noNewPod().get().needsNode()
+                return lease.noNewPod().get().needsNode() && GuardedPod.hasAgent(holder.getSpec())
                         ? wait.and(GuardPlan.of(new GuardAction.RequestNode(
                                 Placeholders.of(snapshot.target(), holder, snapshot.volumes().of(holder)))))
                         : wait;

@@ -304,7 +304,7 @@ class HoldsTest {
         EventSubject subject = new EventSubject(new WorkloadKey(WorkloadKind.SERVICE, "default", "db"),
                 Optional.empty(), Optional.of(lost));
         return executor.apply(GuardPlan.of(new GuardAction.UnderHold(hold,
-                List.of(new GuardAction.RemovePod(lost, GuardAction.RemovalCause.SILENT_NODE, marker),
+                List.of(new GuardAction.RemovePod(lost, GuardAction.RemovalCause.SILENT_NODE, Optional.of(marker)),
                         new GuardAction.MoveVolume(attachment)))),
                 new FailoverController.Handoff(subject, GuardStatus.NONE, _ -> true));
     }
