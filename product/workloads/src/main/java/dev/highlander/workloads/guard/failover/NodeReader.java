@@ -11,6 +11,7 @@ import dev.highlander.workloads.guard.placement.Nodes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,12 +47,14 @@ final class NodeReader {
             if (view.state() == LeaseView.State.AWAITING_WITNESSES) {
                 view.holder().ifPresent(holder -> add(nodes, holder.node(), ClusterCache.FRESH));
             }
+            // However long the lease is, a lost node must be noticed before Kubernetes evicts its pods.
+            Duration maxAge = Collections.min(List.of(Timings.trust(lease.duration()), ClusterCache.STALE));
             // The standbys of a process are never ready, so each of them asks at every turn.
             lease.pods().stream().filter(pod -> !new PodFacts(pod).ready()).forEach(pod -> add(nodes,
                     pod.getSpec().getNodeName(),
                     view.isHeldBy(pod) || LostPods.isStoppedByShutdown(pod)
                             ? Duration.ZERO
-                            : Timings.trust(lease.duration())));
+                            : maxAge));
         }
         boolean shutDown = leases.stream().flatMap(lease -> lease.pods().stream())
                 .anyMatch(LostPods::isStoppedByShutdown);
