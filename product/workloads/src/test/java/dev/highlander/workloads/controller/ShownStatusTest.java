@@ -10,6 +10,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -41,6 +42,8 @@ class ShownStatusTest {
         cluster.until("the run has failed", () -> cluster.status("c").activeJobs() == 0 && lastExit().exitCode() == 4);
 
         Pod second = run();
+        cluster.until("its deadline has begun", () -> cluster.all(Job.class).stream()
+                .allMatch(job -> job.getStatus() != null && job.getStatus().getStartTime() != null));
         cluster.pass(Duration.ofMinutes(1));
         cluster.until("it has timed out", () -> cluster.status("c").lastError().contains("DeadlineExceeded"));
         cluster.until("the run has ended", () -> cluster.status("c").activeJobs() == 0);
