@@ -95,7 +95,8 @@ enum Mistake {
         LeaseView view = lease.view();
         int silent = nodes.census().map(Nodes.Census::silent).orElse(0);
         Optional<GuardAction> removal = Optional
-                .of(new GuardAction.RemovePod(pod, GuardAction.RemovalCause.SILENT_NODE, Optional.of(new PodBuilder(pod).build())));
+                .of(new GuardAction.RemovePod(pod, GuardAction.RemovalCause.SILENT_NODE,
+                        Optional.of(new PodBuilder(pod).build())));
         return switch (this) {
             case REMOVES_PODS_OF_SILENT_CLUSTER ->
                 removal.filter(_ -> silent > 1 && silent == nodes.census().orElseThrow().all() && view.isHeldBy(pod));
