@@ -41,6 +41,8 @@ class ShownStatusTest {
         cluster.kubelet.exit(run(), 4);
         cluster.until("the run has failed", () -> cluster.status("c").activeJobs() == 0 && lastExit().exitCode() == 4);
 
+        // Of two failed Jobs that began in the same second, either may be the one that is kept.
+        cluster.pass(Duration.ofSeconds(2));
         Pod second = run();
         cluster.until("its deadline has begun", () -> cluster.all(Job.class).stream()
                 .allMatch(job -> job.getStatus() != null && job.getStatus().getStartTime() != null));
