@@ -103,7 +103,7 @@ public final class RefusalRules {
     }
 
     private void checkFailover(Guard guard) {
-        String remedy = "but a program with `failover` has no agent, image or standby, and starts anew on another server; remove it";
+        String remedy = "but a program with `failover` has no agent, image or standby, and restarts on another server; remove it";
         if (guard.standbys() > 0) {
             refuse("guard.standbys", Integer.toString(guard.standbys()), remedy);
         }
