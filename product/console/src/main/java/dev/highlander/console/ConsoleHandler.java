@@ -175,7 +175,7 @@ final class ConsoleHandler extends Handler.Abstract {
         WorkloadRoutes workloads = workloadRoutes.apply(caller, author);
         Function<QueryParameters, BufferedResponse> blocking = switch (route) {
             case RUNS -> query -> workloads.runs(path, query);
-            case ARCHIVED_LOGS -> query -> workloads.archive(path, query);
+            case ARCHIVED_LOGS -> query -> workloads.logs().archive(path, query);
             case TIMELINE -> query -> workloads.timeline(path, query);
             case COPIES -> query -> workloads.copies(path, query);
             case ROLLOUT -> query -> workloads.rollout(path, query);
@@ -184,7 +184,7 @@ final class ConsoleHandler extends Handler.Abstract {
             case DETAIL -> workloads.isDetail(path) ? query -> workloads.detail(path, query) : null;
             case SERVERS, STOP_BLOCKERS, DRAIN_SERVER, RESUME_SERVER, REMOVE_SERVER ->
                 query -> servers.respond(route, path, query, author);
-            default -> route.isWorkloadOrder() ? query -> workloads.carryOut(route, path, query) : null;
+            default -> route.isWorkloadOrder() ? query -> workloads.orders().carryOut(route, path, query) : null;
         };
         Optional<BufferedResponse> malformed = route.neededRole() == Role.OPERATE
                 ? checkOrder(request, response, path)
@@ -225,7 +225,7 @@ final class ConsoleHandler extends Handler.Abstract {
     private void log(Request request, Response response, Callback callback, WorkloadRoutes workloads, String path) {
         QueryParameters query = new QueryParameters(Request.extractQueryParameters(request));
         runBlocking(request, response, callback, () -> {
-            Optional<BufferedResponse> fault = workloads.log(path, query, response, callback);
+            Optional<BufferedResponse> fault = workloads.logs().stream(path, query, response, callback);
             fault.ifPresent(result -> send(request, response, callback, result));
         });
     }

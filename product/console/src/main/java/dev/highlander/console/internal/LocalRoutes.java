@@ -38,15 +38,15 @@ public final class LocalRoutes {
         Route route = Route.of(!post, path);
         try {
             if (route == Route.LOG) {
-                WorkloadControl.Log log = routes.openLog(path, query);
+                WorkloadControl.Log log = routes.logs().openLog(path, query);
                 return new Response(200,
-                        Map.of(WorkloadRoutes.POD, List.of(log.pod()), WorkloadRoutes.PODS,
+                        Map.of(LogRoutes.POD, List.of(log.pod()), LogRoutes.PODS,
                                 List.of(Integer.toString(log.pods())),
-                                WorkloadRoutes.ROLE, List.of(log.role())),
+                                LogRoutes.ROLE, List.of(log.role())),
                         log.text());
             }
             return response(route.isWorkloadOrder()
-                    ? BufferedResponse.success(routes.orderWorkload(route, path, query))
+                    ? BufferedResponse.success(routes.orders().orderWorkload(route, path, query))
                     : read(route, path, query));
         } catch (InvalidRequest e) {
             return response(e.response());
@@ -61,7 +61,7 @@ public final class LocalRoutes {
         }
         return switch (route) {
             case RUNS -> BufferedResponse.success(routes.readRuns(path, query));
-            case ARCHIVED_LOGS -> routes.archive(path, query);
+            case ARCHIVED_LOGS -> routes.logs().archive(path, query);
             case ROLLOUT -> routes.rollout(path, query);
             case OUTAGE -> routes.outage(path, query);
             case STATUS -> BufferedResponse.success(Map.of("tenant", source.tenant()));

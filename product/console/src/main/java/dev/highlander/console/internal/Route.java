@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Every route of the console, and who may use it. A request is served only through its route.
  *
- * <p>To add an order for a workload, add a constant here, a case in {@code WorkloadRoutes.orderWorkload}, and a row in
+ * <p>To add an order for a workload, add a constant here, a case in {@code OrderRoutes.orderWorkload}, and a row in
  * the table of {@code RoutesAndRolesTest}. The order is then logged with its author, and closed to the role {@code run}.
  */
 public enum Route {
