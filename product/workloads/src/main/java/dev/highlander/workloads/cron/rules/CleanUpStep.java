@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -86,11 +87,11 @@ final class CleanUpStep {
     }
 
     private static @Nullable CronAction prune(CronState state, Predicate<Run> counts, int limit) {
+        // The run that has ended last decides the job's health, so its Job stays, even if another began later.
+        List<Run> byEnd = state.runs().stream().filter(run -> !run.deleting() && counts.test(run))
+                .sorted(Comparator.comparing(state::plausibleEnd)).toList();
         int kept = 0;
-        for (Run run : state.runs().reversed()) {
-            if (run.deleting() || !counts.test(run)) {
-                continue;
-            }
+        for (Run run : byEnd.reversed()) {
             // The history of a run is written from its Job, which the next leader needs if this one is lost.
             if (kept >= limit && (run.isRecordedAs(RunResult::hasEnded) || kept - limit >= MAX_UNRECORDED)) {
                 return new CronAction.Delete(run.job(), "it is past the history limit");
