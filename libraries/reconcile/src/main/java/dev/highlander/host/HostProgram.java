@@ -47,6 +47,8 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
 
     /** The reason of an exit with 0 before {@link #STARTED_AFTER} that the node takes for the end of a worker's quota. */
     public static final String RECYCLED = "Recycled";
+    /** The reason of an exit that an orderly shutdown of the node has caused. */
+    public static final String SHUT_DOWN = "NodeShutdown";
     /** The message of an exit with 0 before {@link #STARTED_AFTER} that has left other processes behind. */
     public static final String WENT_TO_BACKGROUND = "the command exited at its start and left processes in the background, which were killed;"
             + " keep the program in the foreground, as with `nginx -g 'daemon off;'`";

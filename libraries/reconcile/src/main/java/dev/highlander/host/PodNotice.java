@@ -29,7 +29,9 @@ public enum PodNotice {
     /** A start has failed on a fork or a write of the machine, and the node retries it. */
     START_FAILING("StartFailing"),
     /** The node has just started, and holds the pod back until it is known to match its workload. */
-    START_HELD("StartHeld");
+    START_HELD("StartHeld"),
+    /** How many of a host process's restarts in place have followed an orderly shutdown of its node. */
+    SHUTDOWN_RESTARTS("ShutdownRestarts");
 
     private final String reason;
     private final String type;
@@ -49,6 +51,12 @@ public enum PodNotice {
             }
         }
         return "";
+    }
+
+    /** The condition's message as a count; zero if the pod has none. */
+    public int countOf(Pod pod) {
+        String message = messageOf(pod);
+        return message.matches("[0-9]{1,9}") ? Integer.parseInt(message) : 0;
     }
 
     /** Sets the condition, or removes it if the message is empty. */

@@ -2,6 +2,7 @@ package dev.highlander.reconcile;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.host.ProgramRef;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.internal.Rejections;
 import io.fabric8.kubernetes.api.model.Event;
@@ -20,6 +21,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,7 +76,8 @@ public final class Events implements AutoCloseable {
         }
     }
 
-    private record Recorded(ObjectReference involved, Type type, String reason, String message, Instant at) {}
+    private record Recorded(ObjectReference involved, Map<String, String> annotations, Type type, String reason,
+            String message, Instant at) {}
 
     /**
      * Starts the writer thread.
@@ -96,24 +99,40 @@ public final class Events implements AutoCloseable {
 
     /** Records an event of type {@link Type#NORMAL}. */
     public void normal(HasMetadata involved, String reason, String message) {
-        record(reference(involved), Type.NORMAL, reason, message);
+        record(involved, null, Type.NORMAL, reason, message);
     }
 
     /** Records an event of type {@link Type#WARNING}. */
     public void warning(HasMetadata involved, String reason, String message) {
-        record(reference(involved), Type.WARNING, reason, message);
+        record(involved, null, Type.WARNING, reason, message);
     }
 
     /**
-     * Records an event.
+     * Records an event. One about a host program carries its {@link ProgramRef}.
+     *
+     * @param fieldPath names a part of the object, such as a container; null for the whole
+     */
+    public void record(HasMetadata involved, @Nullable String fieldPath, Type type, String reason, String message) {
+        ObjectReference reference = reference(involved);
+        reference.setFieldPath(fieldPath);
+        enqueue(reference, ProgramRef.eventAnnotations(involved), type, reason, message);
+    }
+
+    /**
+     * Records an event about an object of which only a reference is at hand.
      *
      * @param involved the object; its {@code fieldPath} may name a part, such as a container
      * @param reason a machine-readable reason in UpperCamelCase
      * @param message a human-readable message, truncated to 1024 characters
      */
     public void record(ObjectReference involved, Type type, String reason, String message) {
+        enqueue(involved, Map.of(), type, reason, message);
+    }
+
+    private void enqueue(ObjectReference involved, Map<String, String> annotations, Type type, String reason,
+            String message) {
         String cut = message.length() > LONGEST_MESSAGE ? message.substring(0, LONGEST_MESSAGE - 3) + "..." : message;
-        Recorded recorded = new Recorded(involved, type, reason, cut, clock.instant());
+        Recorded recorded = new Recorded(involved, annotations, type, reason, cut, clock.instant());
         if (closed.get() || !queue.offer(recorded)) {
             dropped.incrementAndGet();
         }
@@ -140,7 +159,7 @@ public final class Events implements AutoCloseable {
         }
         try {
             // A sentinel that wakes the writer, so that it notices the close.
-            queue.offer(new Recorded(new ObjectReference(), Type.NORMAL, "", "", Instant.EPOCH));
+            queue.offer(new Recorded(new ObjectReference(), Map.of(), Type.NORMAL, "", "", Instant.EPOCH));
             if (!writer.join(FLUSH_TIMEOUT)) {
                 writer.interrupt();
             }
@@ -197,7 +216,8 @@ public final class Events implements AutoCloseable {
         lastStamp = Math.max(lastStamp + 1, ChronoUnit.NANOS.between(Instant.EPOCH, recorded.at));
         String suffix = Long.toHexString(lastStamp);
         Event event = new EventBuilder().withNewMetadata().withNamespace(namespace(involved))
-                .withName(involved.getName() + "." + suffix).endMetadata().withInvolvedObject(involved)
+                .withName(involved.getName() + "." + suffix).withAnnotations(recorded.annotations).endMetadata()
+                .withInvolvedObject(involved)
                 .withType(recorded.type.text)
                 .withReason(recorded.reason).withMessage(recorded.message).withNewSource().withComponent(component)
                 .withHost(host)

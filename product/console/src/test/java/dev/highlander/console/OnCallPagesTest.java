@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.highlander.console.access.Access;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.ControllersView;
+import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.console.model.WorkloadControl.Name;
@@ -25,10 +26,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +49,7 @@ import org.openqa.selenium.Keys;
 @Tag("integration")
 class OnCallPagesTest {
     private static final String TOKEN = "ops-0123456789abcdef";
+    private static final String NO_ROOM = "no other server has room for its workers";
     private static final String JOB = "/workloads/cronjob/default/sync";
 
     private final AtomicReference<Instant> now = new AtomicReference<>(SampleSource.NOW);
@@ -102,7 +106,10 @@ class OnCallPagesTest {
     void aSignOutThatIsNotRecordedSaysSo() {
         signOuts.down = true;
         browser.find("#leave").click();
-        shows("#said", "not confirmed", "could not be recorded");
+        shows("#said", "not confirmed", "could not be recorded", "other servers may still accept this session",
+                "keeps trying until it stops");
+        shows("#link", "signed out");
+        assertThat(browser.text("#said")).as("it stays beside the sign-in form").contains("not confirmed");
     }
 
     @Test
@@ -281,6 +288,95 @@ class OnCallPagesTest {
         shows("#confirm-effect", "no other server is ready");
     }
 
+    @Test
+    void aControllerWithoutItsStoreNamesNeitherLeaderNorEpoch() {
+        source.leads = false;
+        source.storeConnected = false;
+        open("/controllers");
+        shows("#leader-name", "Unknown");
+        shows(".leader .facts", "Epochunknown");
+
+        open("/");
+        shows(".leader-line", "Leader unknown");
+    }
+
+    @Test
+    void theNoticeOfAnOrderStaysUntilItsResponse() {
+        CompletableFuture<String> response = new CompletableFuture<>();
+        source.response = response;
+        open("/workloads/process/default/heartbeat");
+        // The timers of a notice and of the page's polls fire at once, but the order's timeout does not.
+        browser.run(
+                "const wait = setTimeout; setTimeout = (task, ms) => wait(task, ms < 30000 ? Math.min(ms, 50) : ms)");
+        browser.find("[data-post*=restart]").click();
+        browser.find("#confirm-yes").click();
+        browser.run("setTimeout(() => { window.timersFired = true; }, 20000)");
+        eventually(() -> assertThat(browser.evaluate("window.timersFired")).isEqualTo("true"));
+        assertThat(browser.text("#said")).contains("waiting for a response");
+
+        browser.run("setTimeout = () => 0");
+        response.complete("it restarts");
+        shows("#said", "it restarts");
+    }
+
+    @Test
+    void aTimeInAMessageIsLocalUnlessItIsPartOfACommand() {
+        source.add(Kind.PROCESS, "retried", false, "BackingOff",
+                "the next starts at 2026-03-14T12:05:00Z; `backfill --from 2026-03-13T00:00:00Z`", Map.of());
+        for (String page : List.of("/workloads/process/default/retried", "/?filter=retried")) {
+            open(page);
+            browser.find("time[datetime='2026-03-14T12:05:00Z']");
+            assertThat(browser.text("#main")).doesNotContain("12:05:00Z").contains("--from 2026-03-13T00:00:00Z");
+        }
+    }
+
+    @Test
+    void aJobWhoseRunIgnoresItsStopSignalIsStopping() {
+        source.add(Kind.CRON_JOB, "stubborn", true, "Running", "", Map.of("activity", "Stopping"));
+        open("/workloads/cronjob/default/stubborn");
+
+        shows("#cause", "Stopping", "Its run is stopping.");
+        assertThat(browser.evaluate("document.title")).contains("Stopping");
+    }
+
+    @Test
+    void theAddressKeepsTheChosenLogAndItsFilter() {
+        open("/workloads/process/billing/id-generator");
+        browser.find("#log-previous").click();
+        browser.find("#log-filter").sendKeys("last", Keys.ENTER);
+        browser.reload();
+
+        shows("#log", "last words");
+        assertThat(browser.find("#log-filter").getDomProperty("value")).isEqualTo("last");
+    }
+
+    @Test
+    void theAuthorOfARunFitsOnOneLineBesideALongCause() {
+        open("/runs?hours=all");
+        shows("#runs .author", "anonymous");
+
+        assertThat(browser.wrapped("#runs .author")).isEmpty();
+    }
+
+    @Test
+    void severalServersHaveLinksToTheirPagesAndALostOneClaimsNothing() {
+        source.hostOnly = true;
+        open("/servers");
+
+        assertThat(browser.texts(".pages a")).contains("Nodes", "Controllers");
+        assertThat(browser.text("tr[data-key=one]")).contains("If it is lost");
+        assertThat(browser.text("tr[data-key=two]")).doesNotContain("If it is lost");
+    }
+
+    @Test
+    void theEventOfAHostProgramLinksToItsWorkload() {
+        source.moreEvents = List.of(new EventView(SampleSource.NOW, true, "DeadlineExceeded", "cronjob default/sync",
+                "run sync-1: it did not end", 1));
+        open("/");
+
+        assertThat(browser.text("#events a[href='" + JOB + "']")).isEqualTo("cronjob default/sync");
+    }
+
     private Console start(Access guard) throws IOException {
         return Console.start(new ConsoleSettings("127.0.0.1", 0, Optional.empty(), "/metrics", guard, Optional.empty()),
                 source, source, source, new HighlanderMetrics(false), now::get);
@@ -308,6 +404,8 @@ class OnCallPagesTest {
     /** The scenario on the servers {@code one} and {@code two}, which is lost, with a job {@code sync} of 120 runs. */
     private static final class Source extends ScenarioSource implements ServerControl {
         volatile boolean serversDown;
+        /** If set, an order waits for this as its response. */
+        volatile @Nullable CompletableFuture<String> response;
         private final List<WorkloadStatusView> added = new CopyOnWriteArrayList<>();
 
         Source() {
@@ -339,7 +437,14 @@ class OnCallPagesTest {
                 return List.of();
             }
             return IntStream.range(0, 120).<Object>mapToObj(i -> Map.of("name", "sync-" + i, "result", "Succeeded",
-                    "startedAt", NOW.minusSeconds(60L * i + 9), "finishedAt", NOW.minusSeconds(60L * i))).toList();
+                    "startedAt", NOW.minusSeconds(60L * i + 9), "finishedAt", NOW.minusSeconds(60L * i), "startedBy",
+                    "anonymous", "message", i == 0 ? "a long cause ".repeat(30) : "")).toList();
+        }
+
+        @Override
+        public String carryOut(Order order, Name workload) {
+            CompletableFuture<String> late = response;
+            return late == null ? super.carryOut(order, workload) : late.join();
         }
 
         @Override
@@ -363,9 +468,10 @@ class OnCallPagesTest {
                 throw new RefusedException("the database is down");
             }
             return List.of(
-                    new Server("one", true, ServerControl.State.Ready, false, "", Optional.empty(), List.of(), "", ""),
+                    new Server("one", true, ServerControl.State.Ready, false, "", Optional.empty(), List.of(), "",
+                            NO_ROOM),
                     new Server("two", false, ServerControl.State.Unreachable, false, "", Optional.empty(), List.of(),
-                            "", ""));
+                            "", NO_ROOM));
         }
 
         @Override

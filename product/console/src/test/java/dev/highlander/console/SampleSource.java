@@ -38,6 +38,7 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
     volatile Readiness readiness = Readiness.READY;
     volatile boolean leads = true;
     volatile boolean broken;
+    volatile boolean storeConnected = true;
     /** Why leadership can't be handed over; empty if it can. */
     volatile String refusal = "";
     /** Whom leadership was to be handed to; empty for anybody. */
@@ -127,7 +128,8 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
         if (broken) {
             throw new IllegalStateException("a source that is broken");
         }
-        ControllerStatus.Leadership leadership = new ControllerStatus.Leadership(leads, 7, leads ? "node-a" : "node-b",
+        String other = storeConnected ? "node-b" : "";
+        ControllerStatus.Leadership leadership = new ControllerStatus.Leadership(leads, 7, leads ? "node-a" : other,
                 leads ? "node-b" : "node-a",
                 leads ? Optional.of(now.minusSeconds(8100)) : Optional.empty(), Optional.of(now.minusSeconds(8100)),
                 "lease expired", 7, 2,
@@ -224,6 +226,6 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
 
     @Override
     public StoreView store() {
-        return new StoreView("redis", "redis:6379", true, 1);
+        return new StoreView("redis", "redis:6379", storeConnected, 1);
     }
 }

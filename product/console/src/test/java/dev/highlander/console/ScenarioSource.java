@@ -35,7 +35,7 @@ class ScenarioSource extends SampleSource {
     private final Instant now;
     private volatile List<WorkloadStatusView> moreWorkloads = List.of();
     private volatile List<PodView> morePods = List.of();
-    private volatile List<EventView> moreEvents = List.of();
+    volatile List<EventView> moreEvents = List.of();
 
     ScenarioSource(Instant now) {
         super(now);

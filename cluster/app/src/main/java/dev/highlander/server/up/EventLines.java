@@ -12,38 +12,28 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /** Prints the events, warnings, starts and exits of the user's workloads. Thread-safe. */
 final class EventLines implements WorkloadListener, AutoCloseable {
-    /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
-    private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
+    /** Of a node's Normal events, those that report a start or a stop. A host program's start is read from its status. */
+    private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing",
+            "process Stopping", "cronjob Stopping");
     private static final Set<String> INFRASTRUCTURE = Set.of("Node", "Lease", "ConfigMap", "PersistentVolume",
             "PersistentVolumeClaim");
     /** The reasons of routine controller events, which are not printed. */
     private static final Set<String> ROUTINE = Set.of("SuccessfulCreate", "SuccessfulDelete", "ScalingReplicaSet",
             "SawCompletedJob", "Suspended", "Resumed");
     private static final int REMEMBERED = 1000;
-    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private final KubernetesClient client;
-    private final HostEvents hostEvents;
     private final Output output;
     private final InstantSource clock;
     private final Informers informers = new Informers();
-    /** Rewording an event may take a request, which the thread that delivers it must not wait for. Discards events once it is closed. */
-    private final ExecutorService printer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), Thread.ofVirtual().name("event-lines").factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
     /** Guarded by this: the reasons and messages of warnings that were printed ahead of their events. */
     private final LinkedHashSet<String> printed = new LinkedHashSet<>();
     /** Guarded by this. */
@@ -51,7 +41,6 @@ final class EventLines implements WorkloadListener, AutoCloseable {
 
     EventLines(KubernetesClient client, Output output, InstantSource clock) {
         this.client = client;
-        this.hostEvents = new HostEvents(client);
         this.clock = clock;
         this.output = output;
     }
@@ -66,7 +55,7 @@ final class EventLines implements WorkloadListener, AutoCloseable {
         // Pods have whole seconds.
         Instant began = clock.instant().minusSeconds(1);
         informers.watch(client, Pod.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .feed(pod -> pod, hostEvents::remember).handler(new ResourceEventHandler<Pod>() {
+                .handler(new ResourceEventHandler<Pod>() {
                     @Override
                     public void onAdd(Pod pod) {
                         PodLines.since(began, pod, clock.instant()).forEach(output::event);
@@ -83,13 +72,11 @@ final class EventLines implements WorkloadListener, AutoCloseable {
                         // The node reports the exits before it deletes a pod.
                     }
                 }).start();
-        informers.watch(client, CronJob.class).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .feed(cron -> cron, hostEvents::remember).start();
     }
 
     void print(EventView event) {
         if (matters(event) && !repeats(event)) {
-            printer.execute(() -> hostEvents.reword(event).ifPresent(output::event));
+            output.event(event);
         }
     }
 
@@ -105,18 +92,10 @@ final class EventLines implements WorkloadListener, AutoCloseable {
         return true;
     }
 
-    /** Stops watching for exits, and prints the events that have already arrived. */
+    /** Stops watching for exits. */
     @Override
     public void close() {
         informers.close();
-        printer.shutdown();
-        try {
-            printer.awaitTermination(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            printer.shutdownNow();
-        }
     }
 
     /** Once for a workload, not for each run. */

@@ -2,6 +2,7 @@ package dev.highlander.server.up;
 
 import dev.highlander.console.model.EventView;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.ProgramRef;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
@@ -61,20 +62,13 @@ final class PodLines {
         String message;
         if (attempt.result() == RunResult.Succeeded) {
             message = DisplayNames.ofHostObject(pod).orElse("main") + " exited with code 0";
-        } else if (attempt.result() == RunResult.Interrupted && DisplayNames.jobOf(pod) == null) {
+        } else if (attempt.result() == RunResult.Interrupted && ProgramRef.jobOf(pod) == null) {
             // Only its Job can tell an interrupted run from one that was stopped or timed out.
-            message = HostProgram.isIn(pod.getSpec()) ? interruptionOnServer(attempt) : attempt.message();
+            message = attempt.message();
         } else {
             return Optional.empty();
         }
         return Optional.of(new EventView(now, false, attempt.result().name(), subject(pod), message, 1));
-    }
-
-    private static String interruptionOnServer(Attempt attempt) {
-        if (attempt.message().contains("node shut down")) {
-            return "its server shut down";
-        }
-        return attempt.message().replace("its pod was deleted", "the program was stopped");
     }
 
     private static String subject(Pod pod) {
@@ -85,7 +79,7 @@ final class PodLines {
     }
 
     private static String where(Pod pod) {
-        String run = DisplayNames.jobOf(pod) == null ? "" : DisplayNames.of(pod) + " ";
+        String run = ProgramRef.jobOf(pod) == null ? "" : DisplayNames.of(pod) + " ";
         return run + "on server " + pod.getSpec().getNodeName();
     }
 }

@@ -3,7 +3,12 @@ package dev.highlander.server.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.server.up.RunningWorld.Printed;
+import dev.highlander.testsupport.Ports;
+import io.fabric8.kubernetes.client.dsl.PodResource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +41,31 @@ class FalseHealthTest {
                     .asString().contains("keep the program in the foreground");
             assertThat(world.cli("describe", "web").out()).contains("WentToBackground");
             assertThat(Files.readAllLines(starts)).hasSize(1);
+        }
+    }
+
+    @Test
+    void theLiveLogOfAWorkerOnALostServerIsRefusedWithTheCause() throws Exception {
+        try (RunningWorld world = RunningWorld.start(folder,
+                "workloads: {processes: [{name: far, server: lost, command: [sleep, '900']}]}")) {
+            world.kubectl().resource("""
+                    apiVersion: v1
+                    kind: Node
+                    metadata: {name: lost, labels: {kubernetes.io/hostname: lost, %s: 'true'}}
+                    status:
+                      addresses: [{type: InternalIP, address: 127.0.0.1}]
+                      daemonEndpoints: {kubeletEndpoint: {Port: %d}}
+                      allocatable: {cpu: '1', memory: 1Gi, pods: '10'}
+                      conditions: [{type: Ready, status: 'True'}]
+                    """.formatted(HostProgram.NODE_LABEL, Ports.next())).create();
+            PodResource pod = world.kubectl().pods().inNamespace("default").withName("far-pod");
+            await().until(() -> pod.get() != null && pod.get().getSpec().getNodeName() != null);
+            pod.subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
+                    """
+                            {"status": {"phase": "Running", "containerStatuses": [{"name": "main", "state": {"running": {}}}]}}""");
+
+            await().untilAsserted(() -> assertThat(world.cli("logs", "far").err())
+                    .contains("the machine that has the log does not respond"));
         }
     }
 

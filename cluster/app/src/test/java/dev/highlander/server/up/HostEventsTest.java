@@ -1,83 +1,94 @@
 package dev.highlander.server.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.controller.console.WorkloadDetails;
 import dev.highlander.console.model.EventView;
 import dev.highlander.host.ArchivedLog;
 import dev.highlander.host.HostProgram;
+import dev.highlander.reconcile.Events;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.base.objects.Marks;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** No informer runs here, so each test decides whether an object is seen before its event. */
+/** An event names its workload and run without its object, which no test here creates. */
 class HostEventsTest {
+    @AutoClose
     private final TestCluster cluster = TestCluster.start();
-    private final HostEvents events = new HostEvents(cluster.client());
 
-    @AfterEach
-    void stop() {
-        cluster.close();
+    @Test
+    void theEventOfACronJobNamesTheWorkload() {
+        CronJob cron = new CronJobBuilder().withMetadata(metadata("report", "cronjob", "report")).withNewSpec()
+                .withNewJobTemplate().withNewSpec().withNewTemplate().withSpec(hostProgram()).endTemplate().endSpec()
+                .endJobTemplate().endSpec().build();
+
+        assertThat(line(cron, Marks.MANAGER, "created the job")).isEqualTo("cronjob default/report: created the job");
     }
 
     @Test
-    void anEventThatArrivesBeforeItsObjectNamesTheWorkload() {
-        cluster.client().resource(new CronJobBuilder().withMetadata(metadata("report", "cronjob", "report"))
-                .withNewSpec().withSchedule("* * * * *").withNewJobTemplate().withNewSpec().withNewTemplate()
-                .withSpec(hostProgram()).endTemplate().endSpec().endJobTemplate().endSpec().build()).create();
+    void theEventOfAWorkersPodNamesTheWorkload() {
+        Pod pod = new PodBuilder().withMetadata(metadata("mail-pod", "process", "mail")).withSpec(hostProgram())
+                .build();
 
-        assertThat(line("CronJob default/report", "Created", "created CronJob default/report"))
-                .isEqualTo("cronjob default/report: created the job");
-    }
-
-    @Test
-    void anEventThatArrivesAfterItsPodIsGoneNamesTheWorkload() {
-        events.remember(
-                new PodBuilder().withMetadata(metadata("mail-pod", "process", "mail")).withSpec(hostProgram()).build());
-
-        assertThat(line("Pod default/mail-pod", "Killing", "Stopping container main"))
+        assertThat(line(pod, "kubelet", "stopping the program"))
                 .isEqualTo("process default/mail: stopping the program");
     }
 
     @Test
     void theEventOfARetrysJobNamesTheRun() {
-        events.remember(new PodBuilder().withMetadata(metadata("report-r1-x", "cronjob", "report")).editMetadata()
-                .addToAnnotations(ArchivedLog.RUN_ANNOTATION, "report-7").addNewOwnerReference().withKind("Job")
-                .withName("report-r1").endOwnerReference().endMetadata().withSpec(hostProgram()).build());
+        Job job = new JobBuilder().withMetadata(metadata("report-r1", "cronjob", "report")).withNewSpec()
+                .withNewTemplate().withNewMetadata().addToAnnotations(ArchivedLog.RUN_ANNOTATION, "report-7")
+                .endMetadata().withSpec(hostProgram()).endTemplate().endSpec().build();
 
-        assertThat(line("Job default/report-r1", "DeadlineExceeded", "Job was active longer than specified deadline"))
-                .isEqualTo("cronjob default/report: run report-7: it was active longer than specified deadline");
+        assertThat(line(job, "job-controller", "it did not end"))
+                .isEqualTo("cronjob default/report: run report-7: it did not end");
     }
 
     @Test
-    void theEventsOfAContainerStayAsTheyAre() {
-        Pod pod = new PodBuilder().withMetadata(metadata("web-pod", "process", "web")).withSpec(container()).build();
-        cluster.client().resource(pod).create();
+    void theEventOfARunsPodNamesTheRun() {
+        Pod pod = new PodBuilder().withMetadata(metadata("report-7-x", "cronjob", "report")).editMetadata()
+                .addNewOwnerReference().withKind("Job").withName("report-7").endOwnerReference().endMetadata()
+                .withSpec(hostProgram()).build();
 
-        assertThat(line("Pod default/web-pod", "Started", "Started container main"))
+        assertThat(line(pod, "kubelet", "stopping the program"))
+                .isEqualTo("cronjob default/report: run report-7: stopping the program");
+    }
+
+    @Test
+    void theEventOfAContainerNamesItsPod() {
+        Pod pod = new PodBuilder().withMetadata(metadata("web-pod", "process", "web")).withSpec(container()).build();
+
+        assertThat(line(pod, "kubelet", "Started container main"))
                 .isEqualTo("Pod default/web-pod: Started container main");
     }
 
-    @Test
-    void anEventWhoseObjectCannotBeReadStaysAsItIs() {
-        for (String subject : new String[]{"Pod default/unknown", "Pod default/", "Pod nameless",
-            "Job default/a b%/?"}) {
-            assertThat(line(subject, "Failed", "no luck")).isEqualTo(subject + ": no luck");
+    private String line(HasMetadata object, String component, String message) {
+        try (Events events = new Events(cluster.client(), component, null, InstantSource.system(),
+                new ManualTime())) {
+            events.normal(object, "Test", message);
+            Event event = await().until(() -> cluster.client().v1().events().inNamespace("default")
+                    .withField("reason", "Test").list().getItems(), found -> !found.isEmpty()).getFirst();
+            EventView view = WorkloadDetails.view(event, Instant.EPOCH);
+            return view.subject() + ": " + view.message();
         }
-    }
-
-    private String line(String subject, String reason, String message) {
-        EventView line = events.reword(new EventView(Instant.EPOCH, false, reason, subject, message, 1)).orElseThrow();
-        return line.subject() + ": " + line.message();
     }
 
     private static ObjectMeta metadata(String name, String kind, String workload) {

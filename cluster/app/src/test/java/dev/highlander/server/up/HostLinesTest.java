@@ -20,6 +20,7 @@ class HostLinesTest {
               cronJobs:
                 - {name: bad-job, schedule: '@manual', command: [sh, -c, 'exit 3'], backoffLimit: 1, retryDelay: 1s}
                 - {name: slow-job, schedule: '@manual', command: [sleep, '600'], activeDeadlineSeconds: 2}
+                - {name: far-job, schedule: '@manual', command: ['true'], server: far}
             """;
 
     @Test
@@ -33,14 +34,20 @@ class HostLinesTest {
             awaitLine(world, "LastRunFailed +cronjob default/bad-job +its last run, bad-job-\\w{5}, did not succeed");
 
             await().until(() -> world.cli("run", "slow-job").code() == 0);
-            awaitLine(world, "DeadlineExceeded +cronjob default/slow-job +run slow-job-\\w{5}: it was active longer");
+            awaitLine(world, "DeadlineExceeded +cronjob default/slow-job +run slow-job-\\w{5}: it did not end within");
+            awaitLine(world, "Stopping +cronjob default/slow-job +run slow-job-\\w{5}: stopping the program");
+
+            await().until(() -> world.cli("run", "far-job").code() == 0);
+            awaitLine(world, "cronjob default/far-job +run far-job-\\w{5}: .*it waits for server far");
 
             awaitLine(world, "Started +process default/edited");
             Files.writeString(folder.resolve("config.yaml"), CONFIG.formatted("700"));
             awaitLine(world, "Interrupted +process default/edited +the program was stopped");
 
-            assertThat(world.said()).doesNotContain("Job ", "Pod default", "BackoffLimitExceeded")
+            assertThat(world.said()).doesNotContain("Job ", "Pod default", "BackoffLimitExceeded", "FailedScheduling")
                     .doesNotContainPattern("pod (crashing|bad-job|was deleted)");
+            assertThat(world.cli("events").out()).contains("created the job", "cronjob default/slow-job")
+                    .doesNotContain("Job ", "Pod ", "container");
         }
     }
 

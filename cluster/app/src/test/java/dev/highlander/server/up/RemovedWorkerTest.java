@@ -28,7 +28,7 @@ class RemovedWorkerTest {
             await().untilAsserted(() -> assertThat(world.cli("workloads").out())
                     .containsPattern("worker +process +Stopping")
                     .containsPattern("job .* waits until .*default/worker"));
-            assertThat(world.cli("describe", "worker").out()).contains("waits until its pods are gone");
+            assertThat(world.cli("describe", "worker").out()).contains("waits until its programs have ended");
             assertThat(world.cli("run", "job").err()).contains("cannot run until", "highlander describe job");
             assertThat(world.cli("describe", "job").out()).contains("default/worker");
 

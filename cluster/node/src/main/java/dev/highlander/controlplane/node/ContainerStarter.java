@@ -136,7 +136,10 @@ final class ContainerStarter {
                 reports.warn(pod, container, "Failed", "Error: " + error.get());
                 return;
             }
-            reports.tell(pod, container, "Started", "Started container " + container.getName());
+            reports.tell(pod, container, "Started",
+                    HostProgram.isIn(pod.getSpec())
+                            ? "started the program"
+                            : "Started container " + container.getName());
             if (hook != null && hooked) {
                 Thread.ofVirtual().name("node-poststart-" + start.attempt())
                         .start(() -> runHook(pod, container, hook, start.attempt(), work));

@@ -9,6 +9,7 @@ import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
 import dev.highlander.host.StartClaim;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -35,6 +36,7 @@ final class PodNotices {
         }
         if (HostProgram.hasMode(pod.getSpec(), HostProgram.Mode.PROCESS)) {
             PodNotice.COMMAND_PID.set(status, commandPid(status, pod, runtime));
+            countShutdownRestart(status, pod);
         }
         PodNotice.PROCESSES_REMAIN.set(status,
                 remaining(runtime.remainingProcesses(new PodUid(pod.getMetadata().getUid()))));
@@ -81,6 +83,20 @@ final class PodNotices {
             }
         }
         return "";
+    }
+
+    /** A status shows only the last exit, so each such restart is counted as it is first reported. */
+    private static void countShutdownRestart(PodStatus status, Pod pod) {
+        if (pod.getStatus() == null || pod.getStatus().getContainerStatuses().isEmpty()) {
+            return;
+        }
+        ContainerStatus reported = pod.getStatus().getContainerStatuses().getFirst();
+        ContainerStatus main = status.getContainerStatuses().getFirst();
+        ContainerStateTerminated exit = main.getLastState().getTerminated();
+        if (exit != null && HostProgram.SHUT_DOWN.equals(exit.getReason())
+                && main.getRestartCount() > reported.getRestartCount()) {
+            PodNotice.SHUTDOWN_RESTARTS.set(status, Integer.toString(PodNotice.SHUTDOWN_RESTARTS.countOf(pod) + 1));
+        }
     }
 
     private static String remaining(List<Long> pids) {

@@ -9,7 +9,6 @@ import dev.highlander.reconcile.Outcome;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -123,27 +122,24 @@ final class PodReports {
         if (reason.equals("Started") && HostProgram.isRun(pod.getSpec())) {
             return;
         }
-        events.record(reference(pod, container), Events.Type.NORMAL, reason, message);
+        events.record(pod, fieldPath(pod, container), Events.Type.NORMAL, reason, message);
     }
 
     void warn(Pod pod, @Nullable Container container, String reason, String message) {
-        events.record(reference(pod, container), Events.Type.WARNING, reason, message);
+        events.record(pod, fieldPath(pod, container), Events.Type.WARNING, reason, message);
     }
 
     private static String path(Pod pod) {
         return "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName();
     }
 
-    private static ObjectReference reference(Pod pod, @Nullable Container container) {
-        ObjectReference reference = Events.reference(pod);
-        reference.setKind("Pod");
-        reference.setApiVersion("v1");
-        if (container != null) {
-            boolean main = pod.getSpec().getContainers().stream()
-                    .anyMatch(known -> known.getName().equals(container.getName()));
-            reference.setFieldPath((main ? "spec.containers{" : "spec.initContainers{") + container.getName() + "}");
+    private static @Nullable String fieldPath(Pod pod, @Nullable Container container) {
+        if (container == null) {
+            return null;
         }
-        return reference;
+        boolean main = pod.getSpec().getContainers().stream()
+                .anyMatch(known -> known.getName().equals(container.getName()));
+        return (main ? "spec.containers{" : "spec.initContainers{") + container.getName() + "}";
     }
 
     private static void logPhase(Pod pod, PodStatus status) {

@@ -8,6 +8,7 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.Limits;
+import dev.highlander.host.HostProgram;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -105,7 +106,7 @@ final class RunningContainers {
         boolean begun = terminator.begin(stop.attempt(), runtime.virtual() ? null : container, stop.grace(),
                 (reason, message) -> reports.warn(pod, container, reason, message));
         if (begun) {
-            reports.tell(pod, container, "Killing", stop.message());
+            reports.tell(pod, container, HostProgram.isIn(pod.getSpec()) ? "Stopping" : "Killing", stop.message());
             log.info("terminating container {}: grace={}s {}", stop.attempt(), stop.grace().toSeconds(),
                     stop.message());
         }

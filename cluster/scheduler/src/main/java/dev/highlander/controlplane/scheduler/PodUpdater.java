@@ -83,7 +83,10 @@ final class PodUpdater implements AutoCloseable {
         if (pod == null) {
             return;
         }
-        tell(PodFacts.of(pod), pod.getSpec().getSchedulerName(), Events.Type.WARNING, "FailedScheduling", message);
+        // For a host program the controller warns instead, in terms of servers.
+        if (!HostProgram.isIn(pod.getSpec())) {
+            tell(PodFacts.of(pod), pod.getSpec().getSchedulerName(), Events.Type.WARNING, "FailedScheduling", message);
+        }
         PodCondition before = condition(pod, SCHEDULED);
         String waiting = pod.getStatus() == null ? "" : requireNonNullElse(pod.getStatus().getNominatedNodeName(), "");
         boolean told = before != null && "False".equals(before.getStatus()) && reason.equals(before.getReason())

@@ -466,6 +466,19 @@ class FailoverCheckTest {
         assertThat(ticker(Optional.empty()).outcome()).isEqualTo(NodeLoss.Outcome.UNKNOWN);
     }
 
+    @Test
+    void aHostProgramIsAdvisedFailoverInsteadOfAGuard() {
+        database("StatefulSet", DISK);
+        apply("""
+                ---
+                {apiVersion: v1, kind: Pod, metadata: {name: ticker-pod,
+                    labels: {app: ticker, managed-by: k8-highlander, highlander.plexobject.io/kind: process}},
+                  spec: {nodeName: a, nodeSelector: {highlander.plexobject.io/host-programs: 'true'},
+                    containers: [{name: main, image: main}]}}
+                """);
+        assertThat(ticker(Optional.of(NodeLossPolicy.WAIT)).remedy()).isEqualTo("set `failover` in its workload");
+    }
+
     private NodeLoss.Effect ticker(Optional<NodeLossPolicy> policy) {
         return new NodeLossReader(client, new OutageReader(client, Instant.EPOCH))
                 .read("a", List.of(), new InstalledControllers(client, Optional.empty())::of, _ -> policy).orElseThrow()

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param warning whether its type is Warning
  * @param reason a one-word reason
- * @param subject the object that it is about, such as {@code WorkloadProcess default/heartbeat}
+ * @param subject the object that it is about, such as {@code WorkloadProcess default/heartbeat}, or a host program's workload, such as {@code cronjob default/report}
  * @param message a human-readable description
  * @param count how often it has occurred up to {@code at}
  * @param own whether it is a workload event, such as a failover, rather than a pod event

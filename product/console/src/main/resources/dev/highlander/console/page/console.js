@@ -6,7 +6,7 @@ import { $, api, now, open, refresh, session, setAddress, setText, showTopOf, to
 import { children } from './morph.js';
 import { followRuns, recentRuns } from './runs.js';
 import { pager, table } from './table.js';
-import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, layout, podState, sinceText, verdict, withCode, withLocalTimes, workloadAddress, workloadState } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, layout, machine, podState, sinceText, verdict, withCode, withLocalTimes, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -45,7 +45,7 @@ function schedule({ schedule: text, suspend, nextScheduleTime }) {
 function messages({ lastError, healthy, details: { verdict: risk } }) {
   const lines = [
     lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? 'Last error: ' : '', withCode(lastError).map((part) => (typeof part === 'string' ? withLocalTimes(part) : part))),
-    risk?.cause && h('span', { class: 'note' }, 'If its node is lost: ', causeAndRemedy(risk))].filter(Boolean);
+    risk?.cause && h('span', { class: 'note' }, `If its ${machine()} is lost: `, causeAndRemedy(risk))].filter(Boolean);
   return lines.length ? lines : '';
 }
 

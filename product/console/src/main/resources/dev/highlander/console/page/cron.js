@@ -55,7 +55,7 @@ function draw() {
   const name = (run) => h('span', { class: 'name' }, run.name);
   children($('cron'), [
     ...schedule(workload.cron),
-    history.problem ? h('p', { class: 'empty' }, `Only existing Jobs are listed, because the history cannot be read: ${history.problem}`) : '',
+    history.problem ? h('p', { class: 'empty' }, `Only the latest runs are listed, because the history cannot be read: ${history.problem}`) : '',
     opened && history.runs && !run ? h('p', { class: 'cause care', id: 'unknown-run' }, `The history has no run called ${opened.name}.`) : '',
     chart(runs),
     table([
@@ -91,7 +91,7 @@ function schedule({ schedule: text, timeZone, suspended, next, backlog }) {
       backlog.next ? ['. Next: ', timestamp(backlog.next)] : '') : '',
     backlog?.failures.length ? table([
       { title: 'Failed time', cell: (failure) => timestamp(failure.scheduledAt) },
-      { title: 'Job', cell: (failure) => [h('span', { class: 'name' }, failure.job), problem(failure.message)] }],
+      { title: 'Run', cell: (failure) => [h('span', { class: 'name' }, failure.job), problem(failure.message)] }],
     backlog.failures, { caption: 'Past times that failed', key: (failure) => failure.scheduledAt }) : ''];
 }
 

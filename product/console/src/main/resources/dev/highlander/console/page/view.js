@@ -71,6 +71,9 @@ export function sinceText(iso, form) {
   return iso ? h('span', { 'data-since': iso, 'data-form': form, title: new Date(iso).toLocaleString() }) : '–';
 }
 
+/** What the user calls a machine. */
+export const machine = () => (layout.hostOnly ? 'server' : 'node');
+
 export const KINDS = { process: 'process', cronjob: 'cron job', service: 'service', persistent: 'persistent set' };
 /** A workload's kind for display; for an injected one, the kind of its object. */
 export const kindOf = (w) => w.details?.injected?.kind ?? KINDS[w.type] ?? w.type;
@@ -146,13 +149,14 @@ export function podState(status) {
 export function eventList(events, now, empty, label = 'Events') {
   if (events.length === 0) return h('p', { class: 'empty' }, empty);
   const list = h('ol', { class: 'log', tabindex: 0, 'aria-label': label }, events.map((event) => eventItem(event, now)));
-  // They repeat the runs and their causes, in the terms of Kubernetes.
+  // They repeat the runs and their causes.
   return layout.hostOnly ? h('details', {}, h('summary', { class: 'empty' }, 'Show the recent events'), list) : list;
 }
 
 export function eventItem(e, now) {
-  const [, resource, namespace, name] = /^(Workload\w+) ([^/]+)\/(.+)$/.exec(e.subject) ?? [];
-  const subject = RESOURCES[resource] ? h('a', { class: 'name', href: workloadAddress({ type: RESOURCES[resource], namespace, name }) }, e.subject)
+  const [, kind, namespace, name] = /^(\w+) ([^/]+)\/(.+)$/.exec(e.subject) ?? [];
+  const type = Object.keys(KINDS).find((each) => each === kind || each === RESOURCES[kind]);
+  const subject = type ? h('a', { class: 'name', href: workloadAddress({ type, namespace, name }) }, e.subject)
     : h('span', { class: 'name' }, e.subject);
   return h('li', { class: e.warning ? 'warn' : undefined },
     h('time', { datetime: e.at, title: new Date(e.at).toLocaleString() }, when(e.at, now)),

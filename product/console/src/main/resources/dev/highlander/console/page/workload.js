@@ -9,7 +9,7 @@ import { children } from './morph.js';
 import { historyOf } from './runs.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, plainLog, podState, printable, problem, sinceText, stateOf, timestamp, withCode, withLocalTimes, workloadAddress, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, layout, machine, plainLog, podState, printable, problem, sinceText, stateOf, timestamp, withCode, withLocalTimes, workloadAddress, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Waiting: 'Its run has not started yet.', Stopping: 'Its run is stopping.', Completed: 'It has finished and is not started again.' };
@@ -165,7 +165,7 @@ function warnings({ details: d, cause, warnings: ofSpec = [] }) {
   if (d.verdict?.state !== 'at-risk') return all.map(box);
   const related = all.filter((text) => text.includes('another node'));
   return [
-    h('div', { class: 'cause care' }, 'At risk if its node is lost: ', causeAndRemedy(d.verdict),
+    h('div', { class: 'cause care' }, `At risk if its ${machine()} is lost: `, causeAndRemedy(d.verdict),
       related.length ? h('details', {}, h('summary', {}, 'What else needs another node'), related.map((text) => h('p', {}, withCode(text)))) : ''),
     all.filter((text) => !related.includes(text)).map(box)];
 }

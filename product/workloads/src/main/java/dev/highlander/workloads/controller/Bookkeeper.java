@@ -6,6 +6,7 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.api.ApiWriter;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Marks;
@@ -24,6 +25,7 @@ import dev.highlander.workloads.pipeline.desired.Predecessors;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Removal;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.status.SavedTransition;
 import dev.highlander.workloads.pipeline.status.StatusWriter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
@@ -92,6 +94,14 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
         if (key.kind() == WorkloadKind.CRON_JOB && record != null && !desired.removed(key)
                 && claimedUid(record).isEmpty()) {
             records.annotate(api, key, Map.of(Marks.CLAIMED_UID, record.getMetadata().getUid()));
+        }
+    }
+
+    /** See {@link SavedTransition}. */
+    void saveTransition(Snapshot snapshot, WorkloadStatus status) {
+        WorkloadKey key = snapshot.key();
+        if (snapshot.resource().isEmpty() && !desired.removed(key)) {
+            records.remember(api, key, SavedTransition.ANNOTATION, SavedTransition.format(key.kind(), status));
         }
     }
 

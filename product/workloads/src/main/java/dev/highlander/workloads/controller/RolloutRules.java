@@ -20,7 +20,6 @@ import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.pipeline.desired.Overrides;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
-import dev.highlander.workloads.pipeline.plan.StartFailures;
 import dev.highlander.workloads.pipeline.plan.Turn;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
@@ -77,13 +76,13 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
                 && snapshot.observed().pods().stream().noneMatch(Attempts::wentToBackground)) {
             return livePods().stream().map(PodFacts::new).allMatch(pod -> pod.finished() || pod.ending())
                     ? in(State.Done, "has completed")
-                    : in(State.Pending, "its node has not reported the exit yet");
+                    : in(State.Pending, "its exit has not been reported yet");
         }
         List<Pod> current = currentPods();
         for (Pod pod : current) {
             PodFacts facts = new PodFacts(pod);
             Optional<Rollout.Failure> failure = failure(pod).filter(_ -> !facts.running());
-            if (failure.isPresent() || StartFailures.cannotStart(facts)) {
+            if (failure.isPresent() || facts.mainWait().failsDeployment()) {
                 return in(State.Failed, failure.map(Rollout.Failure::message).orElseGet(facts::lastError));
             }
         }
@@ -145,7 +144,7 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
     }
 
     private static Optional<Rollout.Failure> failure(Pod pod) {
-        return StartFailures.last(pod)
+        return Attempts.lastFailure(pod)
                 .map(attempt -> new Rollout.Failure(attempt.id(), attempt.message()));
     }
 

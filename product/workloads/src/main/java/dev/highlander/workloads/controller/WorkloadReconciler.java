@@ -7,6 +7,7 @@ import dev.highlander.reconcile.internal.Rejections;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.api.ApiErrors;
 import dev.highlander.workloads.base.api.ApiWriter;
 import dev.highlander.workloads.base.reasons.Fault;
@@ -149,9 +150,10 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         Plan plan = applyToObjects(snapshot, ReplacementCheck.apply(snapshot, planned, api));
         Supervision supervision = plan.changesObjects() ? Supervision.NONE : supervise(snapshot, plan);
         PrePuller.Result prePull = prePuller.reconcile(snapshot);
-        books.status().write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
-                supervision.fault().or(config::fault).or(guard::fault).or(() -> unmountedClaim(snapshot))),
-                provisioner.warning(snapshot.key()).or(prePull::warning));
+        WorkloadStatus status = KindStrategies.of(snapshot.key()).status(snapshot, plan,
+                supervision.fault().or(config::fault).or(guard::fault).or(() -> unmountedClaim(snapshot)));
+        books.status().write(snapshot, status, provisioner.warning(snapshot.key()).or(prePull::warning));
+        books.saveTransition(snapshot, status);
         // An agent's rights and token are repaired without an event.
         boolean failsOver = snapshot.rendering().filter(rendering -> rendering.spec().template().failsOver())
                 .isPresent();

@@ -317,7 +317,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         patch.withObject("/metadata/annotations").put(Run.ATTEMPTS_BEFORE_WITHDRAWAL,
                 Integer.toString(withdrawal.attempts()));
         return recordEvent(state, suspend(withdrawal.job(), true, Run.WITHDRAWN, state.now(), patch), Reason.Withdrawn,
-                "it cannot start, and the spec has changed; it is replaced once its pods have ended");
+                "it cannot start, and the spec has changed; it is replaced once it has ended");
     }
 
     private Job suspend(Job job, boolean suspended, String timeAnnotation, Instant now) {

@@ -16,6 +16,7 @@ import dev.highlander.workloads.base.objects.Scope;
 import dev.highlander.workloads.base.reasons.Cause;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.runs.Attempts;
+import dev.highlander.workloads.base.runs.DisplayNames;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.guard.pod.UnguardedWriters;
 import dev.highlander.workloads.pipeline.plan.Action;
@@ -106,7 +107,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         }
         boolean outdated = !matchesSpec(pod);
         if (outdated && !turn.waits()) {
-            return Plan.of(Phase.Replacing, Reason.SpecChanged, "the old pod ends before the new one starts")
+            return Plan.of(Phase.Replacing, Reason.SpecChanged, "the old " + noun() + " ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CHANGED, reset));
         }
         Phase phase = phaseOf(pod);
@@ -127,7 +128,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         Optional<Action.RecordConfig> config = ObjectPlanner.recordConfig(pod.pod(), configDigest)
                 .filter(_ -> !pod.completed() && !outdated);
         if (config.filter(Action.RecordConfig::restart).isPresent()) {
-            return Plan.of(Phase.Replacing, Reason.ConfigChanged, "the old pod ends before the new one starts")
+            return Plan
+                    .of(Phase.Replacing, Reason.ConfigChanged, "the old " + noun() + " ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CONFIG_CHANGED, reset));
         }
         Plan plan = adopted(pod, phase, timers);
@@ -146,7 +148,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
             // A node that has rejected the pod is not asked again at once.
             return stopAfter((pod.lastRun().isPresent() ? Duration.ZERO : REJECTED_DELAY).minus(timers.finishedFor()),
                     Plan.of(Phase.Replacing, Reason.Interrupted,
-                            "its pod was evicted, preempted or shut down, or has lost its lease"),
+                            "its " + noun() + " was evicted, preempted or shut down, or has lost its lease"),
                     new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED,
                             Snapshot.PodTimers.afterInterruption(pod.pod())));
         }
@@ -175,7 +177,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         boolean writes = UnguardedWriters.areIn(pod);
         boolean replace = spec.nodeLossPolicy() == NodeLossPolicy.REPLACE && !writes;
         Plan plan = Plan.of(spec.template().suspend() ? Phase.Stopping : Phase.Replacing, Reason.Ending,
-                "waits until the old pod is gone" + (replace ? ", or its node is known to be lost" : "")
+                "waits until the old " + noun() + " is gone"
+                        + (replace ? ", or its " + DisplayNames.machine(pod) + " is known to be lost" : "")
                         + (writes ? "; " + UnguardedWriters.notRemoved(pod) : ""))
                 .with(Planner.releaseLegacyFinalizer(pod));
         if (!replace || !plan.actions().isEmpty()) {
@@ -211,6 +214,10 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         }
         Duration growing = failures <= 1 ? Duration.ZERO : BACKOFF.delay(failures - 1, 0);
         return spec.template().isHostProgram() ? Collections.min(List.of(growing, RestartDelay.LONGEST)) : growing;
+    }
+
+    private String noun() {
+        return spec.template().isHostProgram() ? "process" : "pod";
     }
 
     private static Plan stopAfter(Duration delay, Plan plan, Action stop) {

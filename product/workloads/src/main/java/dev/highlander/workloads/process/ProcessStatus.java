@@ -1,5 +1,6 @@
 package dev.highlander.workloads.process;
 
+import dev.highlander.host.PodNotice;
 import dev.highlander.host.RestartDelay;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -36,8 +37,13 @@ public final class ProcessStatus {
         int replaced = facts.map(it -> Counters.of(it.pod()).restarts()).orElse(previous.restarts());
         return fault.filter(_ -> phase == Phase.Running).map(finding::with).orElse(finding)
                 .status(Figures.ofProcess(facts.map(it -> it.pod().getMetadata().getName()).orElse(""),
-                        replaced + facts.map(PodFacts::restartsInPlace).orElse(0), failures), generation,
+                        replaced + facts.map(ProcessStatus::restartsInPlace).orElse(0), failures), generation,
                         previous, now);
+    }
+
+    /** A start after an orderly shutdown of the server is no restart. */
+    private static int restartsInPlace(PodFacts pod) {
+        return Math.max(0, pod.restartsInPlace() - PodNotice.SHUTDOWN_RESTARTS.countOf(pod.pod()));
     }
 
     /** The error of a failed pod stays in the status of its replacements, until the count of failures is reset. A wait for a node does not. */

@@ -2,6 +2,7 @@ package dev.highlander.workloads.process;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
@@ -16,6 +17,7 @@ import dev.highlander.workloads.base.reasons.Cause;
 import dev.highlander.workloads.base.reasons.Fault;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.runs.Attempts;
+import dev.highlander.workloads.base.runs.DisplayNames;
 import dev.highlander.workloads.base.runs.FailureCount;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.guard.pod.GuardedPod;
@@ -213,7 +215,7 @@ public final class ProcessStrategy implements KindStrategy {
         boolean guarded = snapshot.rendering().flatMap(Rendering::guard).isPresent();
         for (Pod pod : pods) {
             if (!new PodFacts(pod).ended() && !(guarded && GuardedPod.isGuarded(pod.getSpec()))) {
-                return "pod " + pod.getMetadata().getName();
+                return HostProgram.isIn(pod.getSpec()) ? "its old process" : DisplayNames.of(pod);
             }
         }
         return snapshot.observed().predecessor().get();

@@ -10,6 +10,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,8 +42,6 @@ class ShownStatusTest {
         cluster.kubelet.exit(run(), 4);
         cluster.until("the run has failed", () -> cluster.status("c").activeJobs() == 0 && lastExit().exitCode() == 4);
 
-        // Of two failed Jobs that began in the same second, either may be the one that is kept.
-        cluster.pass(Duration.ofSeconds(2));
         Pod second = run();
         cluster.until("its deadline has begun", () -> cluster.all(Job.class).stream()
                 .allMatch(job -> job.getStatus() != null && job.getStatus().getStartTime() != null));
@@ -57,6 +56,51 @@ class ShownStatusTest {
         assertThat(suspended.healthy()).isFalse();
         assertThat(suspended.lastError()).contains("DeadlineExceeded");
         assertThat(lastExit().message()).contains("DeadlineExceeded");
+    }
+
+    @Test
+    void ofTwoOverlappingFailuresTheExitIsThatOfTheRunWhichEndedLast() {
+        cluster.apply(WorkloadKind.CRON_JOB, "c",
+                "image: app, args: [c], schedule: '@yearly', backoffLimit: 0, concurrencyPolicy: Allow");
+        cluster.until("it allows that",
+                () -> cluster.all(CronJob.class).getFirst().getSpec().getConcurrencyPolicy().equals("Allow"));
+        Pod slow = run();
+        cluster.pass(Duration.ofSeconds(2));
+        cluster.leader().orders().run(KEY);
+        cluster.until("both run", () -> cluster.kubelet.running("c").size() == 2);
+        cluster.kubelet.overlaps().clear(); // this job allows them
+        cluster.kubelet.exit(cluster.kubelet.running("c").stream()
+                .filter(pod -> !pod.getMetadata().getName().equals(slow.getMetadata().getName())).findFirst()
+                .orElseThrow(), 5);
+        cluster.until("the later run has failed", () -> cluster.status("c").activeJobs() == 1);
+        cluster.pass(Duration.ofSeconds(2));
+
+        cluster.kubelet.exit(slow, 4);
+        cluster.until("one Job is kept", () -> cluster.all(Job.class).size() == 1);
+
+        assertThat(cluster.status("c").lastError()).contains("exited with code 4");
+        assertThat(cluster.leader().queries().inspect(KEY).lastExit().exitCode()).isEqualTo(4);
+    }
+
+    @Test
+    void aNewLeaderKnowsWhenAJobOfTheConfigFileLastChanged() {
+        cluster.configure(Workloads.of(WorkloadKind.CRON_JOB,
+                "{name: f, image: app, args: [f], schedule: '@yearly', backoffLimit: 0}"));
+        cluster.until("it is scheduled", () -> cluster.status("f").phase() == Phase.Scheduled);
+        cluster.pass(Duration.ofMinutes(1));
+        cluster.leader().orders().run(new WorkloadKey(WorkloadKind.CRON_JOB, "default", "f"));
+        cluster.until("it runs", () -> cluster.kubelet.running("f").size() == 1);
+        cluster.kubelet.exit(cluster.kubelet.running("f").getFirst(), 4);
+        cluster.until("it has failed", () -> cluster.reason("f").equals("LastRunFailed"));
+        String failedAt = cluster.status("f").lastTransitionTime();
+        cluster.pass(Duration.ofHours(1));
+
+        cluster.stopLeader();
+        cluster.lead();
+        cluster.until("it has failed", () -> cluster.reason("f").equals("LastRunFailed"));
+        cluster.idle();
+
+        assertThat(cluster.status("f").lastTransitionTime()).isEqualTo(failedAt);
     }
 
     @Test

@@ -128,7 +128,7 @@ public final class CronJobController implements ControlLoop {
 
     private void tell(NamespacedName name, CronJob cronJob, List<CronEvent> news) {
         List<CronEvent> before = requireNonNullElse(told.put(name, news), List.of());
-        news.stream().filter(one -> !before.contains(one)).forEach(one -> events.record(Events.reference(cronJob),
+        news.stream().filter(one -> !before.contains(one)).forEach(one -> events.record(cronJob, null,
                 one.reason().type(), one.reason().word(), one.message()));
     }
 

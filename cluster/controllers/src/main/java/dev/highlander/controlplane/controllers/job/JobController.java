@@ -210,10 +210,9 @@ public final class JobController implements ControlLoop {
         // The API server ignores the spec here, and that of a run is most of the request.
         statuses.written(name, name, requests.replace(path + "/status",
                 new Job(job.getApiVersion(), job.getKind(), job.getMetadata(), isRun ? null : job.getSpec(), status)));
-        for (JobEvent news : JobEvent.between(snapshot.status(), status, snapshot.settings())) {
-            if (!isRun || news.type() == Events.Type.WARNING) {
-                events.record(Events.reference(job), news.type(), news.reason(), news.message());
-            }
+        List<JobEvent> changes = JobEvent.between(snapshot.status(), status, snapshot.settings());
+        for (JobEvent news : isRun ? JobEvent.forHostRun(changes) : changes) {
+            events.record(job, null, news.type(), news.reason(), news.message());
         }
     }
 

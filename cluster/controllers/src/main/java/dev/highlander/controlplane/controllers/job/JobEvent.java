@@ -38,4 +38,17 @@ record JobEvent(Events.Type type, String reason, String message) {
         }
         return news;
     }
+
+    /** Those that a host program's run gets. Its history has the routine steps, and each failed attempt has a warning. */
+    static List<JobEvent> forHostRun(List<JobEvent> events) {
+        List<JobEvent> kept = new ArrayList<>();
+        for (JobEvent event : events) {
+            if (event.reason.equals("DeadlineExceeded")) {
+                kept.add(new JobEvent(event.type, event.reason, "it did not end within activeDeadlineSeconds"));
+            } else if (event.type == Events.Type.WARNING && !event.reason.equals("BackoffLimitExceeded")) {
+                kept.add(event);
+            }
+        }
+        return kept;
+    }
 }

@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.host.ContainerWait;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.RestartDelay;
 import io.fabric8.kubernetes.api.model.Container;
@@ -251,7 +252,7 @@ final class Lifecycle {
                     + container.getName()
                     + " pod=" + pod.getMetadata().getName() + "_" + pod.getMetadata().getNamespace() + "("
                     + pod.getMetadata().getUid() + ")";
-            waiting.put(container.getName(), new Obstacle("CrashLoopBackOff", message, ready));
+            waiting.put(container.getName(), new Obstacle(ContainerWait.CRASH_LOOP_REASON, message, ready));
             actions.add(new Action.BackOff(container, exited.attempt(), message));
             wakeAt(ready);
             return;
@@ -284,7 +285,7 @@ final class Lifecycle {
     private void startUnlessBlocked(Container container, int number, int streak, boolean init) {
         if (view.preparation().isPresent()) {
             Obstacle preparation = view.preparation().get();
-            if (!preparation.reason().equals("ContainerCreating")) {
+            if (!preparation.reason().equals(ContainerWait.CREATING)) {
                 waiting.put(container.getName(), preparation);
             }
             wakeAt(preparation.end(view.deadlines(), view.now()));
@@ -327,7 +328,8 @@ final class Lifecycle {
         if (state == null || state instanceof ContainerState.Exited) {
             return false;
         }
-        actions.add(new Action.Stop(container, state.attempt(), grace, "Stopping container " + container.getName()));
+        String message = HostProgram.isIn(spec) ? "stopping the program" : "Stopping container " + container.getName();
+        actions.add(new Action.Stop(container, state.attempt(), grace, message));
         return true;
     }
 

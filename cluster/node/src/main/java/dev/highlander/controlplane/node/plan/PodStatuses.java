@@ -238,7 +238,7 @@ final class PodStatuses {
     /** The node names a recycling, because the times in a status have only whole seconds. */
     private String reasonOf(ContainerState.Exited exited) {
         if (view.excused().contains(exited.attempt())) {
-            return "NodeShutdown";
+            return HostProgram.SHUT_DOWN;
         }
         return lifecycle.isRecycledEarly(exited) ? HostProgram.RECYCLED : exited.reason();
     }

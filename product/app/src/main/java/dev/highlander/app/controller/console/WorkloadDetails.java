@@ -11,6 +11,7 @@ import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.host.ProgramRef;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.ServiceSpec;
@@ -114,14 +115,23 @@ public final class WorkloadDetails {
         return new PauseView(Timestamps.parse(pause.since()), pause.reason());
     }
 
-    /** Converts an event to the console's model, with the given time. */
+    /** Converts an event to the console's model, with the given time. That of a host program names its workload and run. */
     public static EventView view(Event event, Instant at) {
         ObjectReference about = event.getInvolvedObject();
         String place = about.getNamespace() == null || about.getNamespace().isEmpty() ? "" : about.getNamespace() + "/";
-        return new EventView(at, "Warning".equals(event.getType()), requireNonNullElse(event.getReason(), ""),
-                requireNonNullElse(about.getKind(), "") + " " + place + requireNonNullElse(about.getName(), ""),
-                requireNonNullElse(event.getMessage(), ""), Math.max(1, requireNonNullElse(event.getCount(), 1)),
-                isOwn(event));
+        String subject = requireNonNullElse(about.getKind(), "") + " " + place
+                + requireNonNullElse(about.getName(), "");
+        String message = requireNonNullElse(event.getMessage(), "");
+        ProgramRef program = ProgramRef.carriedBy(event).orElse(null);
+        if (program != null) {
+            subject = program.workload();
+            // The controller's messages name their run themselves.
+            if (!program.run().isEmpty() && !isFromController(event)) {
+                message = "run " + program.run() + ": " + message;
+            }
+        }
+        return new EventView(at, "Warning".equals(event.getType()), requireNonNullElse(event.getReason(), ""), subject,
+                message, Math.max(1, requireNonNullElse(event.getCount(), 1)), isOwn(event));
     }
 
     /** Converts a workload's key to the console's model. */
@@ -139,7 +149,7 @@ public final class WorkloadDetails {
 
     /** The controller's events about a process of the config file are on its pod. Jobs and ReplicaSets report each pod that they create. */
     private static boolean isOwn(Event event) {
-        if (event.getSource() != null && Marks.MANAGER.equals(event.getSource().getComponent())) {
+        if (isFromController(event)) {
             return true;
         }
         return switch (requireNonNullElse(event.getInvolvedObject().getKind(), "")) {
@@ -147,6 +157,10 @@ public final class WorkloadDetails {
             case "Job", "ReplicaSet" -> "Warning".equals(event.getType());
             default -> true;
         };
+    }
+
+    private static boolean isFromController(Event event) {
+        return event.getSource() != null && Marks.MANAGER.equals(event.getSource().getComponent());
     }
 
     /** A pod's phase, or a more specific state: what a container waits for, or that the pod is terminating. */

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.base.objects;
 
 import dev.highlander.guard.internal.pod.FlatTemplate;
+import dev.highlander.host.ProgramRef;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.WorkloadKey;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ public final class Marks {
     private static final String DOMAIN = "highlander.plexobject.io/";
 
     /** Label: the workload's name. */
-    public static final String APP = "app";
+    public static final String APP = ProgramRef.NAME_LABEL;
     /** Label: {@link #MANAGER}. */
     public static final String MANAGED_BY = "managed-by";
     /** Value of {@link #MANAGED_BY}. */
@@ -25,7 +26,7 @@ public final class Marks {
     /** Label: the tenant whose object this is. Objects of the Go controller lack it. */
     public static final String TENANT = "highlander.plexobject.io/tenant";
     /** Label: the kind of workload. Objects of the Go controller lack it. */
-    public static final String KIND = "highlander.plexobject.io/kind";
+    public static final String KIND = ProgramRef.KIND_LABEL;
 
     /** Label: {@code true} on the ConfigMap that is a tenant's fence; the parameter of the fence's admission policy. */
     public static final String FENCE = "highlander.plexobject.io/fence";

@@ -1,32 +1,30 @@
 package dev.highlander.workloads.base.runs;
 
-import static java.util.Objects.requireNonNullElse;
+import static dev.highlander.workloads.base.runs.ContainerStates.code;
+import static dev.highlander.workloads.base.runs.ContainerStates.detail;
+import static dev.highlander.workloads.base.runs.ContainerStates.exit;
+import static dev.highlander.workloads.base.runs.ContainerStates.hasLeftDaemon;
+import static dev.highlander.workloads.base.runs.ContainerStates.hasRunBefore;
+import static dev.highlander.workloads.base.runs.ContainerStates.problem;
+import static dev.highlander.workloads.base.runs.ContainerStates.text;
 
-import dev.highlander.guard.gate.Gate;
-import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
-import dev.highlander.host.ProgramLock;
 import dev.highlander.host.StartClaim;
 import dev.highlander.host.StartFailure;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
-import dev.highlander.workloads.base.objects.PodContainers;
-import dev.highlander.workloads.base.objects.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
-import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -45,18 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Some causes show only in events, so pass the pod through {@link PodEvents} first.
  */
 public final class Attempts {
-    /** The reason that an exit is given when events show that a probe has caused it. */
-    static final String PROBE_FAILED = "ProbeFailed";
     private static final int NO_EXIT_CODE = -1;
-    /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
-    private static final String HAND_OVER = "the program hands over to another pod";
     /** The reasons of a pod that its node has failed at a start. Only a node of 0.10.0 gives the first. */
     private static final Set<String> FAILED_STARTS = Set.of("GuardFailed", StartFailure.UNEXPECTED);
-    private static final int SIGNAL_BASE = 128;
-    private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
-            "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
-    private static final Set<String> NORMAL_WAITING_REASONS = Set.of("", "ContainerCreating", "PodInitializing",
-            "WaitingForLease");
 
     private final PodFields pod;
     private final Optional<Job> job;
@@ -69,7 +58,7 @@ public final class Attempts {
         this.pod = new PodFields(pod);
         this.job = job;
         this.inits = this.pod.initStatuses();
-        this.restarts = this.pod.restartsInPlace() + inits.stream().mapToInt(Attempts::restartCount).sum();
+        this.restarts = this.pod.restartsInPlace() + inits.stream().mapToInt(ContainerStates::restartCount).sum();
         this.containerStatus = findDecidingContainer(this.pod, inits);
         this.container = containerStatus.map(ContainerStatus::getName).orElse(this.pod.mainName());
     }
@@ -109,9 +98,12 @@ public final class Attempts {
         }
         boolean awaitsRestart = attempts.containerStatus.flatMap(status -> exit(status.getLastState())).isPresent();
         List<Attempt> all = new ArrayList<>(reported);
+        String message = (HostProgram.isIn(pod.getSpec())
+                ? "it is being stopped, and server "
+                : "its pod is being deleted, and node ") + pod.getSpec().getNodeName()
+                + " has yet to report whether the program has started";
         all.add(attempts.createAttempt(attempts.restarts + (awaitsRestart ? 1 : 0), "", "", NO_EXIT_CODE)
-                .with(RunResult.Running, Cause.None, "its pod is being deleted, and node " + pod.getSpec().getNodeName()
-                        + " has yet to report whether the program has started"));
+                .with(RunResult.Running, Cause.None, message));
         return Collections.unmodifiableList(all);
     }
 
@@ -128,6 +120,12 @@ public final class Attempts {
             return current;
         }
         return attempts.fromLastState(current.isPresent());
+    }
+
+    /** The {@link #lastEnded} attempt, if that has failed or timed out. An interruption is no fault of the program. */
+    public static Optional<Attempt> lastFailure(Pod pod) {
+        return lastEnded(pod)
+                .filter(attempt -> attempt.result() == RunResult.Failed || attempt.result() == RunResult.TimedOut);
     }
 
     /** The last attempt that has ended, even if it is the failure of an init container whose retry has succeeded. */
@@ -165,41 +163,17 @@ public final class Attempts {
         if (attempt.result().hasEnded()) {
             return attempt;
         }
-        String message = onServer(attempt) + "its pod was removed before its node reported an exit";
+        String message = attempt.server().isEmpty()
+                ? "its pod was removed before its node reported an exit"
+                : onServer(attempt) + "it was given up before its server reported an exit";
         return attempt.with(RunResult.Interrupted, Cause.NodeLost, message);
-    }
-
-    /** What is wrong with a container in this state: a failure, or why it cannot start. */
-    public static Optional<String> problem(@Nullable ContainerState state) {
-        if (state == null) {
-            return Optional.empty();
-        }
-        ContainerStateTerminated end = state.getTerminated();
-        if (end != null && code(end) != 0) {
-            return Optional.of(describe(end, false));
-        }
-        ContainerStateWaiting waiting = state.getWaiting();
-        if (waiting == null || NORMAL_WAITING_REASONS.contains(text(waiting.getReason()))) {
-            return Optional.empty();
-        }
-        return Optional.of("waits: " + waiting.getReason() + detail(waiting.getMessage()));
-    }
-
-    /** Whether the guard's gate has ended a container, rather than its program. */
-    public static boolean isEndedByGate(Pod pod, ContainerStatus container) {
-        Optional<ContainerStateTerminated> end = exit(container.getState());
-        return end.isPresent() && isByGate(pod, container.getName(), end.get());
     }
 
     /** Whether a pod's program has exited at its start and left a daemon, and the pod does not restart it. */
     public static boolean wentToBackground(Pod pod) {
         PodFields fields = new PodFields(pod);
         Optional<ContainerStateTerminated> end = fields.mainStatus().flatMap(main -> exit(main.getState()));
-        return end.isPresent() && wentToBackground(end.get()) && !"Always".equals(pod.getSpec().getRestartPolicy());
-    }
-
-    private static boolean wentToBackground(ContainerStateTerminated end) {
-        return HostProgram.WENT_TO_BACKGROUND.equals(end.getMessage());
+        return end.isPresent() && hasLeftDaemon(end.get()) && !"Always".equals(pod.getSpec().getRestartPolicy());
     }
 
     /** Reads the container in which an attempt ran. */
@@ -286,9 +260,10 @@ public final class Attempts {
         Optional<String> problem = status == null ? Optional.empty() : problem(status.getState());
         String message;
         if (problem.isPresent()) {
-            message = subject() + " " + problem.get();
+            message = new ExitRules(pod, container).subject() + " " + problem.get();
         } else if (pod.ended()) {
-            message = "pod failed" + detail(pod.status().getReason()) + detail(pod.status().getMessage());
+            message = (server().isEmpty() ? "pod failed" : "it could not start") + detail(pod.status().getReason())
+                    + detail(pod.status().getMessage());
         } else {
             return Optional.empty();
         }
@@ -298,66 +273,7 @@ public final class Attempts {
 
     private Attempt classifyExit(ContainerStateTerminated end, int index) {
         Attempt attempt = createAttempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
-        String reason = text(end.getReason());
-        boolean lostLease = isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER);
-        String message = subject() + " " + describe(end, lostLease || container.equals(PodContainers.INSTALLER));
-        if (lostLease) {
-            return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
-        }
-        if (reason.equals("ContainerStatusUnknown") || reason.equals("Unknown")) {
-            return attempt.with(RunResult.Interrupted, Cause.NodeLost,
-                    "its node no longer has the container, as after a reboot");
-        }
-        // The embedded node restarts a container in place after a shutdown, where a kubelet fails the pod.
-        if (reason.equals("NodeShutdown")) {
-            return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node shut down");
-        }
-        // The embedded node names the probe itself.
-        if (reason.equals(PROBE_FAILED)
-                || text(end.getMessage()).matches("(?s)(Liveness|Startup) probe failed.*")) {
-            return attempt.with(RunResult.Failed, Cause.Probe, subject() + " was killed" + detail(end.getMessage()));
-        }
-        if (text(end.getMessage()).startsWith(StartFailure.HOOK)) {
-            return attempt.with(RunResult.Failed, Cause.StartFailed,
-                    subject() + " was stopped" + detail(end.getMessage()));
-        }
-        if (code(end) != 0) {
-            return attempt.with(RunResult.Failed, classifyFailure(end), message);
-        }
-        if (wentToBackground(end)) {
-            return attempt.with(RunResult.Failed, Cause.ExitCode,
-                    subject() + " went to the background" + detail(end.getMessage()));
-        }
-        return mustKeepRunning(end)
-                ? attempt.with(RunResult.Failed, Cause.ExitCode, message)
-                : attempt.with(RunResult.Succeeded, Cause.None, "");
-    }
-
-    /** Under {@code Always} even an exit with 0 is a failure, unless a host program recycles itself after some work. */
-    private boolean mustKeepRunning(ContainerStateTerminated end) {
-        PodSpec spec = pod.pod().getSpec();
-        if (spec == null || !"Always".equals(spec.getRestartPolicy()) || !container.equals(pod.mainName())) {
-            return false;
-        }
-        if (HostProgram.RECYCLED.equals(end.getReason())) {
-            return false;
-        }
-        Duration ran = Duration.between(Timestamps.orEpoch(end.getStartedAt()),
-                Timestamps.orEpoch(end.getFinishedAt()));
-        return !HostProgram.hasMode(spec, HostProgram.Mode.PROCESS) || ran.compareTo(HostProgram.STARTED_AFTER) < 0;
-    }
-
-    private Cause classifyFailure(ContainerStateTerminated end) {
-        if (!container.equals(pod.mainName())) {
-            return Cause.InitContainer;
-        }
-        if (text(end.getReason()).equals("OOMKilled")) {
-            return Cause.OOMKilled;
-        }
-        if (hasNotStarted(end)) {
-            return Cause.StartFailed;
-        }
-        return signal(end) != 0 || SIGNALS.containsKey(code(end) - SIGNAL_BASE) ? Cause.Signal : Cause.ExitCode;
+        return new ExitRules(pod, container).classify(attempt, end);
     }
 
     /** A container that could not start has no start time, or that of 1970. */
@@ -391,37 +307,6 @@ public final class Attempts {
         return attempt.server().isEmpty() ? "" : "on server " + attempt.server() + ", ";
     }
 
-    private String subject() {
-        return container.equals(pod.mainName()) ? "main" : "init container " + container;
-    }
-
-    /** Quotes the exit's message only if the runtime or the guard has written it. */
-    private static String describe(ContainerStateTerminated end, boolean byGuard) {
-        String label = Set.of("", "Error", "Completed").contains(text(end.getReason()))
-                ? SIGNALS.getOrDefault(code(end) - SIGNAL_BASE, "")
-                : end.getReason();
-        String ending = signal(end) != 0 ? "was ended by signal " + signal(end) : "exited with code " + code(end);
-        String reason = label.isEmpty() ? "" : " (" + label + ")";
-        String quote = byGuard || hasNotStarted(end) ? detail(end.getMessage()) : "";
-        return ending + reason + quote;
-    }
-
-    private static boolean hasNotStarted(ContainerStateTerminated end) {
-        return Set.of("StartError", "ContainerCannotRun").contains(text(end.getReason()));
-    }
-
-    private static boolean isByGate(Pod pod, String container, ContainerStateTerminated end) {
-        boolean hasGateCode = code(end) == Gate.LEASE_LOST || code(end) == GuardedContainer.POD_OUTDATED;
-        if (!hasGateCode || pod.getSpec() == null) {
-            return false;
-        }
-        if (ProgramLock.isNeededBy(pod.getSpec())) {
-            return code(end) == Gate.LEASE_LOST;
-        }
-        return PodContainers.all(pod.getSpec())
-                .anyMatch(each -> each.getName().equals(container) && PodContainers.isGated(each));
-    }
-
     /** An init container that has failed, else the first that has not succeeded, else the main container. */
     private static Optional<ContainerStatus> findDecidingContainer(PodFields pod, List<ContainerStatus> inits) {
         for (ContainerStatus init : inits) {
@@ -436,33 +321,5 @@ public final class Attempts {
             }
         }
         return pod.containerStatus(pod.mainName());
-    }
-
-    static boolean hasRunBefore(ContainerStatus container) {
-        return restartCount(container) > 0 || exit(container.getLastState()).isPresent();
-    }
-
-    private static int restartCount(ContainerStatus container) {
-        return requireNonNullElse(container.getRestartCount(), 0);
-    }
-
-    static Optional<ContainerStateTerminated> exit(@Nullable ContainerState state) {
-        return Optional.ofNullable(state).map(ContainerState::getTerminated);
-    }
-
-    static int code(ContainerStateTerminated end) {
-        return requireNonNullElse(end.getExitCode(), 0);
-    }
-
-    private static int signal(ContainerStateTerminated end) {
-        return requireNonNullElse(end.getSignal(), 0);
-    }
-
-    static String detail(@Nullable String text) {
-        return text(text).isEmpty() ? "" : ": " + text(text);
-    }
-
-    private static String text(@Nullable String text) {
-        return text == null ? "" : text.strip();
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.workloads.base.runs;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Attempt.Cause;
 import dev.highlander.resources.custom.RunResult;
@@ -93,15 +94,18 @@ public final class Interruptions {
     static Attempt apply(Attempt attempt, Pod pod, Optional<Job> job) {
         if ("DeadlineExceeded".equals(pod.getStatus().getReason())) {
             return attempt.with(RunResult.TimedOut, Cause.Deadline,
-                    "DeadlineExceeded" + Attempts.detail(pod.getStatus().getMessage()));
+                    "DeadlineExceeded" + ContainerStates.detail(pod.getStatus().getMessage()));
         }
         if (exceededOwnLimit(pod)) {
             return attempt.with(RunResult.Failed, Cause.Evicted,
-                    "it was evicted for its own limit" + Attempts.detail(pod.getStatus().getMessage()));
+                    "it was evicted for its own limit" + ContainerStates.detail(pod.getStatus().getMessage()));
         }
         Optional<String> nodesReason = reasonOfNode(pod);
         if (nodesReason.isPresent()) {
-            return attempt.with(RunResult.Interrupted, Cause.Evicted, "its node ended it" + nodesReason.get());
+            String message = new PodFacts(pod).wasShutDownWithServer()
+                    ? "its server shut down"
+                    : "its " + DisplayNames.machine(pod) + " ended it" + nodesReason.get();
+            return attempt.with(RunResult.Interrupted, Cause.Evicted, message);
         }
         Optional<Instant> deletion = deletedAt(pod);
         if (deletion.isPresent() && (isUnprovenSuccess(attempt, pod) || !endedBefore(attempt, pod, deletion.get()))) {
@@ -120,8 +124,9 @@ public final class Interruptions {
             return attempt.with(RunResult.TimedOut, Cause.Deadline, deadlineMessage(job.get()) + startProblem);
         }
         Optional<PodCondition> disruption = condition(pod, "DisruptionTarget");
-        String reason = disruption.isPresent() ? Attempts.detail(disruption.get().getReason()) : "";
-        return attempt.with(RunResult.Interrupted, Cause.PodDeleted, "its pod was deleted" + reason + startProblem);
+        String reason = disruption.isPresent() ? ContainerStates.detail(disruption.get().getReason()) : "";
+        String message = HostProgram.isIn(pod.getSpec()) ? "the program was stopped" : "its pod was deleted";
+        return attempt.with(RunResult.Interrupted, Cause.PodDeleted, message + reason + startProblem);
     }
 
     private static boolean isStopRequested(Job job) {
@@ -144,13 +149,15 @@ public final class Interruptions {
     private static Optional<String> reasonOfNode(Pod pod) {
         PodStatus status = pod.getStatus();
         if (EVICTIONS.contains(String.valueOf(status.getReason()))) {
-            return Optional.of(Attempts.detail(status.getReason()) + Attempts.detail(status.getMessage()));
+            return Optional
+                    .of(ContainerStates.detail(status.getReason()) + ContainerStates.detail(status.getMessage()));
         }
         PodCondition disruption = condition(pod, "DisruptionTarget").orElse(null);
         if (disruption == null || BEFORE_DELETION.contains(String.valueOf(disruption.getReason()))) {
             return Optional.empty();
         }
-        return Optional.of(Attempts.detail(disruption.getReason()) + Attempts.detail(disruption.getMessage()));
+        return Optional
+                .of(ContainerStates.detail(disruption.getReason()) + ContainerStates.detail(disruption.getMessage()));
     }
 
     /**

@@ -45,7 +45,7 @@ public record PodEvents(Pod pod, List<Event> events) {
         });
         new PodFacts(copy).lastEnd().filter(end -> !"OOMKilled".equals(end.getReason()))
                 .ifPresent(end -> latest(UNHEALTHY, event -> hasCaused(event, end)).ifPresent(event -> {
-                    end.setReason(Attempts.PROBE_FAILED);
+                    end.setReason(ExitRules.PROBE_FAILED);
                     end.setMessage(message(event));
                 }));
         explainFailedHook(new PodFacts(copy));
@@ -103,7 +103,7 @@ public record PodEvents(Pod pod, List<Event> events) {
                 .toList();
         long failures = alike.stream().mapToLong(each -> requireNonNullElse(each.getCount(), 1)).sum();
         int threshold = requireNonNullElse(probe.getFailureThreshold(), 3);
-        if (KILLED.contains(Attempts.code(end))) {
+        if (KILLED.contains(ContainerStates.code(end))) {
             return failures + 1 >= threshold; // The last event may arrive after the exit.
         }
         long period = Math.max(requireNonNullElse(probe.getPeriodSeconds(), 10),

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.base.runs;
 
+import dev.highlander.host.ContainerWait;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.PodNotice;
 import dev.highlander.host.ProgramLimits;
@@ -19,14 +20,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
-    /** The reasons of a wait that no retry ends, and that so matter more than the last exit. */
-    private static final Set<String> CANNOT_START = Set.of("ErrImageNeverPull", "ErrImagePull", "ImagePullBackOff",
-            "CreateContainerConfigError");
-
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
         return new PodFields(pod).phase();
@@ -72,6 +68,13 @@ public record PodFacts(Pod pod) {
     public boolean interrupted() {
         return ending() || (!StartClaim.isRefused(pod)
                 && (Interruptions.isDisrupted(pod) || hasResult(RunResult.Interrupted)));
+    }
+
+    /** Whether it is a host program that an orderly shutdown of its server has ended. */
+    public boolean wasShutDownWithServer() {
+        Optional<ContainerStateTerminated> exit = exit();
+        return HostProgram.isIn(pod.getSpec()) && exit.isPresent()
+                && HostProgram.SHUT_DOWN.equals(exit.get().getReason());
     }
 
     /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */
@@ -149,6 +152,11 @@ public record PodFacts(Pod pod) {
         return Objects.requireNonNullElse(state.getWaiting().getReason(), "");
     }
 
+    /** The meaning of {@link #waitingFor}. */
+    public ContainerWait mainWait() {
+        return ContainerWait.of(main().map(ContainerStatus::getState).orElse(null));
+    }
+
     /** How long its main container ran the last time it ended, by its node's own clock; nothing if that cannot be told. */
     public Optional<Duration> lastRun() {
         ContainerStateTerminated end = lastEnd().orElse(null);
@@ -170,10 +178,10 @@ public record PodFacts(Pod pod) {
             return "server " + pod.getSpec().getNodeName() + " cannot start it: " + machineFault;
         }
         Optional<Attempt> lastEnded = Attempts.lastEnded(pod);
-        if (lastEnded.isPresent() && countsAsError(lastEnded.get()) && !CANNOT_START.contains(waitingFor())) {
+        if (lastEnded.isPresent() && countsAsError(lastEnded.get()) && !mainWait().hidesLastExit()) {
             return lastEnded.get().message();
         }
-        Optional<String> mainProblem = main().flatMap(status -> Attempts.problem(status.getState()));
+        Optional<String> mainProblem = main().flatMap(status -> ContainerStates.problem(status.getState()));
         if (mainProblem.isPresent()) {
             return "main " + mainProblem.get();
         }
@@ -242,10 +250,10 @@ public record PodFacts(Pod pod) {
         List<ContainerStatus> containers = new ArrayList<>(pod.getStatus().getInitContainerStatuses());
         containers.addAll(pod.getStatus().getContainerStatuses());
         for (ContainerStatus status : containers) {
-            if (mainName().equals(status.getName()) || Attempts.isEndedByGate(pod, status)) {
+            if (mainName().equals(status.getName()) || ContainerStates.isEndedByGate(pod, status)) {
                 continue;
             }
-            Optional<String> problem = Attempts.problem(status.getState());
+            Optional<String> problem = ContainerStates.problem(status.getState());
             if (problem.isPresent()) {
                 return Optional.of("container " + status.getName() + " " + problem.get());
             }

@@ -63,8 +63,8 @@ public final class UnstartedPods {
     /** An init container that has failed or was stopped is an attempt. One that has succeeded is not, nor is a sidecar. */
     private static boolean hasFailedInitContainer(PodFields pod) {
         for (ContainerStatus init : pod.initStatuses()) {
-            Optional<ContainerStateTerminated> exit = Attempts.exit(init.getState());
-            if (exit.isPresent() ? Attempts.code(exit.get()) != 0 : Attempts.hasRunBefore(init)) {
+            Optional<ContainerStateTerminated> exit = ContainerStates.exit(init.getState());
+            if (exit.isPresent() ? ContainerStates.code(exit.get()) != 0 : ContainerStates.hasRunBefore(init)) {
                 return true;
             }
         }

@@ -119,7 +119,7 @@ final class PendingRuns {
     String output(Attempt attempt) {
         Duration timeout = attempt.server().isEmpty() ? LogTail.TIMEOUT : HOST_LOG_TIMEOUT;
         return tail(attempt).map(tail -> tail.finish(timeout)).orElseGet(() -> LogTail.note(attempt,
-                "the output is unavailable: its pod was gone before a leader could read the log"));
+                "the output is unavailable: the log was gone before a leader could read it"));
     }
 
     /** Forgets a Job whose run is stored, unless a later version of it has been seen. */

@@ -194,7 +194,7 @@ public final class RunRecorder implements AutoCloseable {
         if (run.result().hasEnded() || existing.contains(run.name())) {
             return run;
         }
-        String why = "its Job was deleted, or replaced by the next run";
+        String why = "it was deleted, or replaced by the next run";
         return RunRetention
                 .map(run,
                         attempt -> attempt.result().hasEnded()

@@ -95,7 +95,7 @@ final class BacklogRules {
             if (run == null) {
                 return save(state, entry.cancelled()
                         ? Backlogs.drop(state.backlog(), entry)
-                        : Backlogs.fail(state.backlog(), entry, entry.job(), "its Job was deleted before it ended"));
+                        : Backlogs.fail(state.backlog(), entry, entry.job(), "its run was deleted before it ended"));
             }
             if (run.finished()) {
                 return recordEnd(state, entry, run);

@@ -66,7 +66,7 @@ final class RepairStep {
             if (run.isStopRequested() && !successor.isStopRequested()) {
                 return new CronAction.Stop(successor.job());
             }
-            return new CronAction.Delete(run.job(), "another Job repeats it");
+            return new CronAction.Delete(run.job(), "a later attempt repeats it");
         }
         if (state.needsNextJob(run)) {
             return new CronAction.Create(RunJobs.successor(state, run),

@@ -28,7 +28,7 @@ final class RunLimits {
         }
         if (admitted.stream().filter(run -> isLongPending(state, run)).limit(MAX_RUNS).count() == MAX_RUNS) {
             return MAX_RUNS + " runs have been pending for " + LONG_PENDING.toMinutes()
-                    + " minutes; correct what keeps their pods from starting, or stop them";
+                    + " minutes; correct what keeps them from starting, or stop them";
         }
         return null;
     }

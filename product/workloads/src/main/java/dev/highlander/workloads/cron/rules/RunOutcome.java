@@ -47,7 +47,7 @@ record RunOutcome(Run run, List<Attempt> attempts) {
     /** Why it has not succeeded; empty if it has, or has not ended. */
     String message() {
         Attempt deciding = deciding();
-        String cause = deciding == null ? "its pod was gone before a controller saw why" : deciding.message();
+        String cause = deciding == null ? "it ended before a controller saw why" : deciding.message();
         return switch (result()) {
             case Waiting, Running, Succeeded -> "";
             case Stopped -> "it was stopped on request";

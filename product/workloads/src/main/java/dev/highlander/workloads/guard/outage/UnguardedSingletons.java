@@ -1,5 +1,6 @@
 package dev.highlander.workloads.guard.outage;
 
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -32,7 +33,6 @@ import java.util.stream.Collectors;
 /** What happens to the unguarded singletons of a lost node. It lists a namespace's workloads once, so it is for one moment. */
 final class UnguardedSingletons {
     private static final String GUARD_IT = "`highlander doctor --singletons` tells whether it can be guarded";
-    private static final String SET_GUARD = "set `guard` in its workload, or `failover` for a host program";
 
     private final KubernetesClient client;
     private final OutageReader outages;
@@ -80,15 +80,16 @@ final class UnguardedSingletons {
     }
 
     private Effect byPolicy(WorkloadKey key, Pod pod) {
+        String remedy = "set " + (HostProgram.isIn(pod.getSpec()) ? "`failover`" : "`guard`") + " in its workload";
         return policies.apply(key).map(policy -> switch (policy) {
             case WAIT -> staysDown(key.name(), pod,
-                    "with nodeLossPolicy `wait`, it waits until the node is back or confirmed off", SET_GUARD);
+                    "with nodeLossPolicy `wait`, it waits until the node is back or confirmed off", remedy);
             case REPLACE -> replacement(key.name(), pod, false, OutageEstimator.afterToleration(pod,
                     UnguardedWriters.SLOW_NODE.plusSeconds(
                             Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), 30L))),
-                    SET_GUARD);
+                    remedy);
         }).orElseGet(() -> new Effect(key.name(), pod, Outcome.UNKNOWN, "",
-                "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice", SET_GUARD));
+                "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice", remedy));
     }
 
     private Effect replacement(String name, Pod pod, boolean stateful, Delay eviction, String remedy) {

@@ -2,6 +2,7 @@ package dev.highlander.workloads.injected.discovery;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.host.ContainerWait;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
@@ -259,7 +260,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         if (live.isEmpty()) {
             return unhealthy(Phase.Pending, Reason.NoPod, "it has no guarded pod; the events may say why", false);
         }
-        if (live.stream().anyMatch(pod -> pod.waitingFor().equals("CrashLoopBackOff"))) {
+        if (live.stream().anyMatch(pod -> pod.mainWait() == ContainerWait.CRASH_LOOP)) {
             return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         // A pod at its gate looks like one that runs, until the guard's part is added.
@@ -270,7 +271,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     /** A holder keeps the lease while it initialises and during a back-off. */
     private Finding diagnoseHolder(PodFacts holder, Optional<String> since) {
-        if (holder.waitingFor().equals("CrashLoopBackOff") || holder.exit().isPresent()) {
+        if (holder.mainWait() == ContainerWait.CRASH_LOOP || holder.exit().isPresent()) {
             return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         if (holder.phase().equals("Pending") || !holder.waitingFor().isEmpty()) {

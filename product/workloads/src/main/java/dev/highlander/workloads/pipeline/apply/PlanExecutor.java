@@ -216,7 +216,7 @@ public final class PlanExecutor {
     }
 
     private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
-        leader.events().normal(snapshot.subject(object), snapshot.epoch(), reason,
-                verb + " " + ObjectName.of(object) + cause);
+        String name = DisplayNames.ofHostObject(object).orElse(ObjectName.of(object).toString());
+        leader.events().normal(snapshot.subject(object), snapshot.epoch(), reason, verb + " " + name + cause);
     }
 }

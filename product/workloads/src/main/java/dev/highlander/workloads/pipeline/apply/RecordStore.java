@@ -40,6 +40,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -235,9 +236,7 @@ public final class RecordStore {
     /** Stores a history that was derived from {@code base}, if it differs. The write conflicts if the record has changed or appeared since. */
     public void save(ApiWriter api, WorkloadKey key, Optional<WorkloadRecord> base, RunHistory history) {
         if (!history.equals(historyOf(base))) {
-            WorkloadRecord next = blank(key.namespace(), name(key),
-                    Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
-            next.setSpec(history);
+            WorkloadRecord next = recordWith(key, history);
             WorkloadRecord written = base.isPresent()
                     ? api.replace(keepMissed(base.get()), next, cache.isHostProgram(key))
                     : api.create(next);
@@ -304,6 +303,25 @@ public final class RecordStore {
         next.setMetadata(metadata.build());
         next.setSpec(old.getSpec());
         pending.written(key, api.replace(next, next));
+    }
+
+    /** Sets one annotation if it differs, and creates the record for it if there is none. */
+    public void remember(ApiWriter api, WorkloadKey key, String name, String value) {
+        WorkloadRecord record = record(key).orElse(null);
+        if (record != null && !new MarkedObject(record).annotation(name).equals(value)) {
+            annotate(api, key, Map.of(name, value));
+        } else if (record == null && !value.isEmpty()) {
+            WorkloadRecord first = recordWith(key, RunHistory.EMPTY);
+            first.getMetadata().setAnnotations(new HashMap<>(Map.of(name, value)));
+            pending.written(key, api.create(first));
+        }
+    }
+
+    private WorkloadRecord recordWith(WorkloadKey key, RunHistory history) {
+        WorkloadRecord record = blank(key.namespace(), name(key),
+                Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+        record.setSpec(history);
+        return record;
     }
 
     /** Forgets a workload that was removed, so that one of the same name starts afresh. */

@@ -105,8 +105,8 @@ public final class SnapshotReader {
                 () -> rendering.map(turns::of).orElse(Turn.NONE));
 
         GuardReport guard = guard(key);
-        WorkloadStatus previous = statuses.previous(key, resource);
         Optional<WorkloadRecord> record = records.record(key);
+        WorkloadStatus previous = statuses.previous(key, resource, record);
         RunHistory history = records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects,
                 guard,
                 spec -> firstSchedule(key, spec, desired, resource, previous),
@@ -137,7 +137,7 @@ public final class SnapshotReader {
                             () -> "", () -> Turn.NONE),
                     new Snapshot.Tracked(Map.of(), Duration.ZERO, Map.of(), guard(key), true),
                     Optional.empty(), RunHistory.EMPTY, Optional.empty(),
-                    statuses.previous(key, resource), clock.instant(), desiredStates.defaultZone());
+                    statuses.previous(key, resource, Optional.empty()), clock.instant(), desiredStates.defaultZone());
         }
     }
 

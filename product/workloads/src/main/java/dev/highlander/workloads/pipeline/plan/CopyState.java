@@ -1,12 +1,13 @@
 package dev.highlander.workloads.pipeline.plan;
 
+import dev.highlander.host.ContainerWait;
 import dev.highlander.host.HostProgram;
-import dev.highlander.host.RestartDelay;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.workloads.base.objects.Marks;
 import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.base.objects.Timestamps;
+import dev.highlander.workloads.base.runs.Attempts;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.base.runs.PodFields;
 import dev.highlander.workloads.pipeline.desired.Overrides;
@@ -92,8 +93,8 @@ public record CopyState(String name, Stage stage, Instant restartedAt, Instant c
         if (isReady(pod)) {
             return with(Stage.NEW, pod, readySince(pod).plus(MIN_READY), "");
         }
-        Optional<Attempt> failure = StartFailures.last(pod.pod());
-        if (failure.isPresent() || StartFailures.cannotStart(pod)) {
+        Optional<Attempt> failure = Attempts.lastFailure(pod.pod());
+        if (failure.isPresent() || pod.mainWait().failsDeployment()) {
             return with(Stage.FAILING, pod, Instant.EPOCH, failure.map(Attempt::message).orElseGet(pod::lastError));
         }
         return this;
@@ -106,7 +107,7 @@ public record CopyState(String name, Stage stage, Instant restartedAt, Instant c
 
     /** A worker that exits with 0 to start again is never ready for long. */
     private static boolean recycles(PodFacts pod) {
-        return pod.waitingFor().equals(RestartDelay.REASON)
+        return pod.mainWait() == ContainerWait.PAUSED
                 || pod.lastEnd().filter(end -> HostProgram.RECYCLED.equals(end.getReason())).isPresent();
     }
 

@@ -23,7 +23,7 @@ final class PausedPlan {
         // One write for each object: the next reconciliation fences what the rest leaves.
         return Plan
                 .of(Phase.Pending, Reason.Paused,
-                        "its pods would be changed or replaced, but it is paused; `highlander unpause` ends that")
+                        "it would be changed or replaced, but it is paused; `highlander unpause` ends that")
                 .about(plan.subject()).requeue(Plan.RESYNC)
                 .with(rest.isEmpty() ? Planner.fence(snapshot.scope(), snapshot.observed().objects()) : rest);
     }

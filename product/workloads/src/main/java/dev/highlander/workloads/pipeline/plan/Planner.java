@@ -89,7 +89,7 @@ public final class Planner {
                         && (pod.isMarkedForDeletion() || !pod.getMetadata().getOwnerReferences().isEmpty())))) {
             return Plan.GONE;
         }
-        return Plan.of(Phase.Stopping, Reason.Ending, "waits until its pods are gone").requeue(Plan.RESYNC)
+        return Plan.of(Phase.Stopping, Reason.Ending, "waits until its programs have ended").requeue(Plan.RESYNC)
                 .with(left.stream()
                         .flatMap(object -> object.isMarkedForDeletion()
                                 ? releaseLegacyFinalizer(object).stream()

@@ -12,6 +12,7 @@ import dev.highlander.workloads.base.objects.Counters;
 import dev.highlander.workloads.base.objects.EventSubject;
 import dev.highlander.workloads.base.objects.Scope;
 import dev.highlander.workloads.base.reasons.Fault;
+import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.guard.lease.GuardReport;
 import dev.highlander.workloads.pipeline.cache.WarningEvents;
 import dev.highlander.workloads.pipeline.desired.DesiredState;
@@ -83,7 +84,9 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
         /** The counters of the pod after one that was evicted or has vanished. */
         public static Counters afterInterruption(Pod pod) {
             Counters before = Counters.of(pod);
-            return new Counters(before.restarts() + 1, before.failures());
+            return new PodFacts(pod).wasShutDownWithServer()
+                    ? before
+                    : new Counters(before.restarts() + 1, before.failures());
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.pipeline.status;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.base.api.WorkloadMemory;
@@ -24,9 +25,16 @@ public final class StatusCache {
         this.latest = memory.newMap();
     }
 
-    public WorkloadStatus previous(WorkloadKey key, Optional<WorkloadResource> resource) {
-        return Optional.ofNullable(latest.get(key)).or(() -> resource.flatMap(StatusCache::stored))
-                .orElse(WorkloadStatus.UNKNOWN);
+    /** The last status that this controller knows, else the custom resource's, else what the record has saved. */
+    public WorkloadStatus previous(WorkloadKey key, Optional<WorkloadResource> resource,
+            Optional<WorkloadRecord> record) {
+        WorkloadStatus known = latest.get(key);
+        if (known != null) {
+            return known;
+        }
+        return resource.isPresent()
+                ? stored(resource.get()).orElse(WorkloadStatus.UNKNOWN)
+                : record.map(SavedTransition::read).orElse(WorkloadStatus.UNKNOWN);
     }
 
     /** Whether this controller writes the statuses from now on. */
