@@ -67,6 +67,7 @@ class PromptElectionsTest {
             for (RaftMember member : group.members()) {
                 group.start(member.id());
             }
+            group.awaitReady();
             RaftReplica first = group.leader();
             first.map().put("key", "value").toCompletableFuture().join();
             String gone = first.status().node();

@@ -164,6 +164,7 @@ class RaftMembershipTest {
             for (String id : List.of("n0", "n1", "n2")) {
                 group.start(id);
             }
+            group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             group.limit(4);
             group.start("n3");

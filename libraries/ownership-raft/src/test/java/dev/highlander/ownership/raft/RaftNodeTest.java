@@ -142,6 +142,7 @@ class RaftNodeTest {
             for (RaftMember member : group.members()) {
                 group.start(member.id());
             }
+            group.awaitReady();
             get(group.leader().map().put("key", "value"));
             for (RaftMember member : group.members()) {
                 RaftReplica other = group.node(member.id()).replica("other");

@@ -48,7 +48,6 @@ class RaftRepairTest {
     @Tag("long")
     void membersThatHaveExchangedAddressesFindEachOther() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
-            group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             group.close();
             List<RaftMember> before = List.copyOf(group.members());
@@ -71,7 +70,6 @@ class RaftRepairTest {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3);
                 RaftAdmin admin = group.admin(time)) {
-            group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             String hit = group.follower().status().node();
             Path obstacle = Files.createDirectories(group.log(hit).resolve("current/raft-meta.begun/obstacle"));
@@ -119,7 +117,6 @@ class RaftRepairTest {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3);
                 RaftAdmin admin = group.admin(time)) {
-            group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             group.stop("n2");
             group.leader();
@@ -157,7 +154,6 @@ class RaftRepairTest {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 3);
                 RaftAdmin admin = group.admin(time)) {
-            group.awaitReady();
             Membership current = Membership.of(group.leader().status());
             RaftPeer follower = current.voters().stream().filter(peer -> !peer.getId().equals(current.leader()))
                     .findFirst().orElseThrow();
@@ -176,7 +172,6 @@ class RaftRepairTest {
     @Test
     void aLeaderIsElectedInTheMiddleOfAPromotion() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
-            group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             for (RaftMember member : group.members()) {
                 get(group.replica(member.id()).map().get("key"));
@@ -256,7 +251,6 @@ class RaftRepairTest {
     @Tag("long")
     void aMemberWithoutItsLogIsReadyOnlyAsAVoterAndTakesOverFromUnhealthyOnes() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
-            group.awaitReady();
             // The first membership, in which it votes, then arrives long before the present one.
             for (int i = 0; i < 40; i++) {
                 get(group.leader().map().put("key", "x".repeat(60_000)));

@@ -40,6 +40,7 @@ class RollingUpgradeTest {
             for (RaftMember member : group.members()) {
                 group.start(member.id());
             }
+            group.awaitReady();
             get(group.leader().map().put("key", "old"));
             TestGroup.await("all have announced", () -> group.leader().versions().size() == 3 ? "3" : null);
             group.reads(NEW);

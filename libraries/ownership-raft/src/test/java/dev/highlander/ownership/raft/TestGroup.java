@@ -38,12 +38,13 @@ final class TestGroup implements AutoCloseable {
     private @Nullable Discovery discovery;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
 
-    /** Creates and starts the nodes. */
+    /** Starts the nodes, and waits until all are ready. A slow node can miss the bootstrap, and then joins later. */
     TestGroup(Path folder, TimeSource time, int count) throws Exception {
         this(folder, time, count, List.of("default"));
         for (RaftMember member : members) {
             start(member.id());
         }
+        awaitReady();
     }
 
     /** Prepares nodes for the given groups, without starting them. */
