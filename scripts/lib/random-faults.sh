@@ -12,6 +12,7 @@ read_random_arguments() { # SEED MINUTES
   [[ ${2:-} =~ ^[1-9][0-9]?$ ]] && [ "$2" -le $max_random_minutes ] ||
     fail "--random needs 1 to $max_random_minutes minutes after its seed, not '${2:-}'; for example: --random 7 10"
   seed=$((10#$1)) minutes=$2
+  [ -d "$(dirname "$0")/../lab/bench/target/classes" ] || fail "the checker is not built; run: mvn package"
   command -v jq >/dev/null || fail "install the package jq"
 }
 
@@ -90,6 +91,24 @@ fault_full_disk() {
   fill_disk "$2"
   sleep "$1"
   free_disk "$2"
+}
+
+# A copy of server two's machine, with its host name and machine id, so that `up` cannot refuse it. It has a data directory of its own.
+create_clone() {
+  create_server clone
+  cp "$work"/two/root/etc/{hostname,hosts,machine-id} "$work/clone/root/etc"
+  cp "$work/shared/highlander.deb" "$work/clone/root/root/highlander_test.deb"
+  boot_server clone
+  shell clone 'dpkg --install highlander_*.deb >/dev/null; ssh 10.0.0.1 tar -C / -c etc/k8-highlander var/lib/highlander-up/pki | tar -C / -x'
+  power_off clone
+}
+
+fault_clone() {
+  cp -p "$work"/{two,clone}/root/etc/k8-highlander/up.yaml
+  boot_server clone
+  shell clone 'timeout 60 systemctl start highlander-up' || say "up did not start on the clone"
+  sleep "$1"
+  power_off clone
 }
 
 # Does nothing if the process is not there, as on a server without power.
@@ -181,7 +200,7 @@ deploy_to_some() { # RELEASE
 
 act_at_random() { # NUMBER
   local kind server typed_on program worker job peer seconds=$((RANDOM % 36 + 5))
-  pick kind power cut one_way_cut database full_disk {kill,freeze}_{up,program} force_delete drain deploy deploy rollback restart suspend run pause
+  pick kind power cut one_way_cut database full_disk clone {kill,freeze}_{up,program} force_delete drain deploy deploy rollback restart suspend run pause
   pick server "${servers[@]}"
   pick typed_on "${servers[@]}"
   pick worker "${random_workers[@]}"
@@ -193,6 +212,7 @@ act_at_random() { # NUMBER
     power | cut) act fault "$kind" "link-$server" $seconds "$server" ;;
     one_way_cut) act fault "$kind" "$kind-$server" $seconds "$server" "$peer" ;;
     database) act fault "$kind" "$kind" $seconds database ;;
+    clone) act fault "$kind" "$kind" $seconds two ;;
     full_disk | *_up) act fault "$kind" "$kind-$server" $seconds "$server" ;;
     *_program) act fault "$kind" "$kind-$program" $seconds "$program" ;;
     drain) act command "$kind" "$kind" $((seconds / 2)) "$server" "$typed_on" ;;
@@ -249,15 +269,19 @@ start_busy_loops() {
 }
 
 test_at_random() {
-  local release=1 previous_release=1 actions=() number=0 end name healed settled=yes
+  local release=1 previous_release=1 actions=() number=0 end name healed mixed settled=yes
   mkdir "$work/busy"
   : >"$logs/actions.log"
   install -m 666 /dev/null "$effects/records"
   mkfifo -m 666 "$effects/silence"
   for name in "${random_workers[@]}" "${random_jobs[@]}"; do install -m 666 /dev/null "$effects/$name.lock"; done
+  create_clone
+  [ -z "$from_previous" ] || for name in one two; do upgrade_server $name; done
+  mixed=$EPOCHREALTIME
   note_programs
   deploy_everywhere
   await "every program has run" is_settled
+  [ -z "$from_previous" ] || await "the previous release leads" take_the_lead three
   start_busy_loops
 
   touch "$effects/fail-first"
@@ -271,6 +295,10 @@ test_at_random() {
   say "healing, at a load of $(cut -d ' ' -f 2 /proc/loadavg)"
   await_actions
   rm "$effects/fail-first"
+  if [ -n "$from_previous" ]; then
+    (upgrade_server three) || settled=
+    note "command $mixed $EPOCHREALTIME upgrade three"
+  fi
   deploy_everywhere
   healed=$SECONDS
   # The records of a cluster that does not recover are worth checking too.

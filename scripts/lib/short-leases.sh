@@ -63,11 +63,16 @@ lateness() { # MINUTE, in seconds since 1970
   awk -v due="$1" -v name="$(date -ud "@$1" +%FT%TZ)" '$3 == name { print $1 - due }' "$effects/ticks" | sort -n
 }
 
-run_under_load() {
-  local server first minute punctual=0 starts stopped
-  : >"$effects/ticks"
-  for server in "${servers[@]}"; do load_config >"$work/$server/root/etc/k8-highlander/up.yaml.new"; done
+deploy_file() { # COMMAND that prints the file...
+  local server
+  for server in "${servers[@]}"; do "$@" >"$work/$server/root/etc/k8-highlander/up.yaml.new"; done
   for server in "${servers[@]}"; do shell "$server" 'cd /etc/k8-highlander; chmod 600 up.yaml.new; mv up.yaml.new up.yaml'; done
+}
+
+run_under_load() {
+  local first minute punctual=0 starts stopped
+  : >"$effects/ticks"
+  deploy_file load_config
   await "$load_workers workers run" load_workers_run
   starts=$(load_worker_starts)
   say "while they were deployed, workers were stopped $((starts - load_workers)) times"

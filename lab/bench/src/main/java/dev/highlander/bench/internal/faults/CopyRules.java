@@ -82,6 +82,12 @@ final class CopyRules {
                 && serverHad("kill_up", copy, leaseBegin, latest)) {
             return "kill_up";
         }
+        if (serverHad("clone", copy, leaseBegin, latest)) {
+            return "clone";
+        }
+        if (program.failsOver() && isDuringUpgrade(leaseBegin, latest)) {
+            return "upgrade";
+        }
         String order = program.isWorker() ? useOrder(copy, earliest - AFTER_ORDER, latest) : null;
         if (order != null) {
             return order;
@@ -104,6 +110,11 @@ final class CopyRules {
     private boolean serverHad(String kind, Copy copy, double from, double to) {
         return evidence.faults.stream().anyMatch(
                 fault -> fault.kind().equals(kind) && fault.target().equals(copy.server()) && fault.touches(from, to));
+    }
+
+    /** While the versions are mixed, each new leader replaces the pods of the other version. */
+    private boolean isDuringUpgrade(double from, double to) {
+        return evidence.commands.stream().anyMatch(order -> order.kind().equals("upgrade") && order.touches(from, to));
     }
 
     private @Nullable String useOrder(Copy copy, double from, double to) {

@@ -112,6 +112,8 @@ class FindingsTest {
         "roaming, lease 5;fault 1495 1496 kill_up one, true", "roaming, fault 1495 1496 kill_up one, false",
         "roaming, fault 1490 1520 freeze_up one, true", "tied, fault 1490 1520 freeze_up one, false",
         "roaming, command 1495 1496 force_delete roaming, true",
+        "tied, fault 1490 1520 clone one, true", "roaming, fault 1490 1520 clone two, false",
+        "roaming, command 1000 1520 upgrade three, true", "tied, command 1000 1520 upgrade three, false",
         "roaming, fault 1490 1520 database database;fault 1440 1455 cut two, true",
         "roaming, lease 5;fault 1490 1520 database database;fault 1440 1455 cut two, false",
         "roaming, fault 1500 1520 power two, false", "roaming, fault 1200 1220 power one, false",
