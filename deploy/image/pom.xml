@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-tls</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.cloud.tools</groupId>
       <artifactId>jib-core</artifactId>
       <version>${jib.version}</version>

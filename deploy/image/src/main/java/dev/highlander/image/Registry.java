@@ -16,6 +16,7 @@ import com.google.cloud.tools.jib.http.FailoverHttpClient;
 import com.google.cloud.tools.jib.image.json.ManifestTemplate;
 import com.google.cloud.tools.jib.registry.RegistryClient;
 import com.google.cloud.tools.jib.registry.credentials.CredentialRetrievalException;
+import dev.highlander.tls.Loopback;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.DigestException;
@@ -45,7 +46,7 @@ final class Registry {
     /** A registry on loopback may always lack TLS. */
     Registry(ImageReference image, boolean plainHttp) {
         this.image = image;
-        this.plainHttp = plainHttp || image.getRegistry().matches("(localhost|127(\\.\\d+){3})(:\\d+)?");
+        this.plainHttp = plainHttp || Loopback.isAuthority(image.getRegistry());
     }
 
     /** The target for an image of one platform. */

@@ -1,5 +1,6 @@
 package dev.highlander.console;
 
+import dev.highlander.tls.Loopback;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Locale;
@@ -26,9 +27,6 @@ final class HostRule {
 
     /** Whether this host name, without a port, is allowed. */
     boolean accepts(String host) {
-        String name = host.toLowerCase(Locale.ROOT);
-        return !strict || name.equals("localhost") || name.endsWith(".localhost") || name.equals("127.0.0.1")
-                || name.equals("[::1]")
-                || name.equals("::1") || name.matches("127(\\.[0-9]{1,3}){3}");
+        return !strict || Loopback.isHost(host) || host.toLowerCase(Locale.ROOT).endsWith(".localhost");
     }
 }

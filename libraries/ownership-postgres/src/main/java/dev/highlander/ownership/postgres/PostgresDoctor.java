@@ -3,6 +3,7 @@ package dev.highlander.ownership.postgres;
 import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import dev.highlander.tls.Loopback;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -111,7 +112,7 @@ public final class PostgresDoctor {
         if (mode.equalsIgnoreCase(SslMode.VERIFY_CA.value)) {
             return ok("tls", "the server's certificate is verified against sslrootcert, its name is not");
         }
-        if (database.config().url().hosts().matches("(localhost|127\\.[0-9.]+|\\[::1])(:[0-9]+)?")) {
+        if (Loopback.isAuthority(database.config().url().hosts())) {
             return ok("tls", "not verified, but the connection does not leave this machine");
         }
         return new Finding("tls", Severity.WARNING, "with sslmode=" + mode + " the server's identity is not verified",

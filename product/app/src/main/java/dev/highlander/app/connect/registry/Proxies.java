@@ -1,5 +1,6 @@
 package dev.highlander.app.connect.registry;
 
+import dev.highlander.tls.Loopback;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ public final class Proxies {
     public Optional<URI> select(String scheme, String host, int port) throws IOException {
         String name = host.toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
         Optional<InetAddress> address = address(name);
-        if (!covers(scheme) || name.equals("localhost") || address.filter(InetAddress::isLoopbackAddress).isPresent()
+        if (!covers(scheme) || Loopback.isHost(name)
                 || Stream.of(variable("no_proxy").toLowerCase(Locale.ROOT).split("[,\\s]+", -1))
                         .anyMatch(entry -> excludes(entry, name, address, port))) {
             return Optional.empty();

@@ -4,6 +4,7 @@ import com.google.api.client.http.HttpTransport;
 import com.google.api.client.http.apache.v2.ApacheHttpTransport;
 import com.google.cloud.tools.jib.api.LogEvent;
 import com.google.cloud.tools.jib.http.FailoverHttpClient;
+import dev.highlander.tls.Loopback;
 import dev.highlander.tls.PemCertificates;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds Jib's HTTP client for one registry. Certificates are always verified. */
 final class RegistryHttp {
-    private static final Pattern LOOPBACK = Pattern.compile("(localhost|127(\\.[0-9]{1,3}){3})(:[0-9]+)?");
-
     private RegistryHttp() {}
 
     static FailoverHttpClient client(String host, RegistrySettings settings, Consumer<LogEvent> log)
@@ -50,7 +48,7 @@ final class RegistryHttp {
         Supplier<HttpTransport> transport = () -> new ApacheHttpTransport(
                 ApacheHttpTransport.newDefaultHttpClientBuilder().setSSLSocketFactory(sockets)
                         .setRoutePlanner(routes).setDefaultCredentialsProvider(routes.credentials).build());
-        boolean plainHttp = settings.plainHttp().contains(host) || LOOPBACK.matcher(host).matches();
+        boolean plainHttp = settings.plainHttp().contains(host) || Loopback.isAuthority(host);
         // Jib's public constructor takes no trust store, retries for minutes, and allows HTTP only together with unverified TLS.
         try {
             Constructor<FailoverHttpClient> constructor = FailoverHttpClient.class.getDeclaredConstructor(boolean.class,

@@ -4,10 +4,12 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.NotificationConfig;
 import dev.highlander.resources.config.NotificationConfig.Receiver;
 import dev.highlander.resources.schema.Spans;
+import dev.highlander.tls.Loopback;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.ProxySelector;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +24,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -32,8 +33,6 @@ public final class Sender implements AutoCloseable {
     private static final Duration MAIL_REPLY_TIMEOUT = Duration.ofMinutes(10);
     /** A test is not retried, and somebody waits for it. */
     private static final Duration TEST_MAIL_REPLY_TIMEOUT = Duration.ofMinutes(1);
-    private static final Pattern LOOPBACK_URL = Pattern
-            .compile("https?://(localhost|127(\\.[0-9]+){3}|\\[[0:]+1?])([:/].*)?");
 
     private final HighlanderConfig config;
     private final String ownConsole;
@@ -57,7 +56,9 @@ public final class Sender implements AutoCloseable {
             ProxySelector proxy,
             Duration timeout) {
         this.config = config;
-        this.ownConsole = LOOPBACK_URL.matcher(ownConsole).matches() ? "" : ownConsole;
+        this.ownConsole = Loopback.isAuthority(Objects.toString(URI.create(ownConsole).getAuthority(), ""))
+                ? ""
+                : ownConsole;
         this.server = server;
         this.settings = config.notifications();
         this.environment = environment;
