@@ -2,6 +2,7 @@ package dev.highlander.app.shards;
 
 import dev.highlander.app.cli.Closing;
 import dev.highlander.app.cli.Output;
+import dev.highlander.app.cli.UserError;
 import dev.highlander.app.connect.ConnectionOptions;
 import dev.highlander.app.connect.HealthPort;
 import dev.highlander.app.connect.PartOptions;
@@ -9,10 +10,14 @@ import dev.highlander.app.connect.ShardApiCheck;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.ManagerSettings;
 import dev.highlander.sharding.manager.ShardManager;
+import io.prometheus.metrics.exporter.httpserver.HTTPServer;
+import io.prometheus.metrics.exporter.httpserver.MetricsHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.BindException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,7 +71,7 @@ public final class ShardManagerCommand implements Callable<Integer> {
             PrometheusRegistry registry = new PrometheusRegistry();
             ShardMetrics metrics = new ShardMetrics(registry);
             if (metricsPort != null) {
-                int port = closing.add("metrics", new MetricsPort(metricsPort, registry)).port();
+                int port = closing.add("metrics", serveMetrics(metricsPort, registry)).getPort();
                 output.line("metrics at http://127.0.0.1:" + port + "/metrics");
             }
             AtomicReference<Optional<ShardManager>> latest = new AtomicReference<>(Optional.empty());
@@ -78,7 +83,7 @@ public final class ShardManagerCommand implements Callable<Integer> {
                         () -> latest.get().filter(manager -> !manager.isLive())
                                 .map(_ -> "the work on a ShardConfig hangs"),
                         ready));
-                health.serve("/metrics", exchange -> MetricsPort.respond(exchange, registry));
+                health.serve("/metrics", new MetricsHandler(registry));
                 output.line("health on port " + health.port());
             }
             Consumer<String> lines = auditLog == null
@@ -91,6 +96,16 @@ public final class ShardManagerCommand implements Callable<Integer> {
                 latest.set(Optional.of(manager));
                 return manager;
             });
+        }
+    }
+
+    /** Listens on loopback, for a scraper on the same machine or in the same pod. Port 0 takes any free port. */
+    static HTTPServer serveMetrics(int port, PrometheusRegistry registry) throws IOException {
+        try {
+            return HTTPServer.builder().inetAddress(InetAddress.getLoopbackAddress()).port(port).registry(registry)
+                    .buildAndStart();
+        } catch (BindException _) {
+            throw new UserError("port " + port + " is taken; choose another with --metrics-port");
         }
     }
 }

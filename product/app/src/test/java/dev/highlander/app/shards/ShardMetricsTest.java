@@ -9,6 +9,7 @@ import dev.highlander.sharding.health.Health;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.Shard;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import java.net.URI;
@@ -30,9 +31,10 @@ class ShardMetricsTest {
         ShardMetrics metrics = new ShardMetrics(registry);
         metrics.scaled("default", "demo", 2, 4, "Load");
         metrics.moved(ManagerListener.Step.TRANSFER, Duration.ofMillis(30));
-        try (MetricsPort port = new MetricsPort(0, registry); HttpClient client = HttpClient.newHttpClient()) {
+        try (HTTPServer server = ShardManagerCommand.serveMetrics(0, registry);
+                HttpClient client = HttpClient.newHttpClient()) {
             HttpResponse<String> answer = client.send(
-                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + "/metrics")).build(),
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.getPort() + "/metrics")).build(),
                     HttpResponse.BodyHandlers.ofString());
             assertThat(answer.body()).contains(
                     "shard_controller_scaling_operations_total{direction=\"up\",reason=\"load\"} 1.0",

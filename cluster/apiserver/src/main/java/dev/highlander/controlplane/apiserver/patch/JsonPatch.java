@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** JSON Patch (RFC 6902), with Kubernetes' limits of 10,000 operations and 3 MiB of copies. */
+/**
+ * JSON Patch (RFC 6902), with Kubernetes' limits of 10,000 operations and 3 MiB of copies. zjsonpatch has no limit on copies, so 30 operations
+ * that each double a value would exhaust the heap.
+ */
 public final class JsonPatch {
     private static final int MAX_OPERATIONS = 10_000;
     private static final long MAX_COPIED = 3 << 20;

@@ -5,16 +5,12 @@ import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.http.SocketDuplex;
 import dev.highlander.controlplane.apiserver.streams.Relay;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -27,13 +23,9 @@ import javax.net.ssl.SSLSocket;
  */
 final class UpgradeProxy {
     private static final int CONNECT_MILLIS = 10_000;
-    private static final int HEAD_BYTES = 64 << 10;
     private static final int SWITCHING = 101;
 
     private UpgradeProxy() {}
-
-    /** A response's status and headers. */
-    private record Head(int status, Map<String, String> headers) {}
 
     static void forward(Upstream upstream, String path, Exchange exchange, Map<String, List<String>> headers,
             SSLContext security, String serverName) throws IOException {
@@ -41,7 +33,7 @@ final class UpgradeProxy {
         try {
             InputStream input = new BufferedInputStream(socket.getInputStream());
             socket.getOutputStream().write(request(upstream, path, exchange, headers));
-            Head head = head(input);
+            ResponseHead head = ResponseHead.read(input);
             String protocol = head.headers().getOrDefault("upgrade", "");
             if (head.status() != SWITCHING || protocol.isEmpty()) {
                 exchange.respond(head.status() == SWITCHING ? 502 : head.status(), Map.of(), new byte[0]);
@@ -91,31 +83,4 @@ final class UpgradeProxy {
         return request.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static Head head(InputStream input) throws IOException {
-        String[] status = line(input).split(" ", 3);
-        Map<String, String> headers = new LinkedHashMap<>();
-        for (String line = line(input); !line.isEmpty(); line = line(input)) {
-            int colon = line.indexOf(':');
-            if (colon > 0) {
-                headers.merge(line.substring(0, colon).toLowerCase(Locale.ROOT),
-                        line.substring(colon + 1).strip(), (one, other) -> one + ", " + other);
-            }
-        }
-        try {
-            return new Head(Integer.parseInt(status[1]), headers);
-        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-            throw new IOException("the backend does not speak HTTP", e);
-        }
-    }
-
-    private static String line(InputStream input) throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        for (int b = input.read(); b != '\n'; b = input.read()) {
-            if (b < 0 || line.size() > HEAD_BYTES) {
-                throw new EOFException("the backend's response headers are truncated or too long");
-            }
-            line.write(b);
-        }
-        return line.toString(StandardCharsets.ISO_8859_1).strip();
-    }
 }

@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.node.runtime.docker;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,6 +17,12 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Queue;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.HttpResponse;
+import org.apache.hc.core5.http.HttpStatus;
+import org.apache.hc.core5.http.impl.io.DefaultHttpResponseParser;
+import org.apache.hc.core5.http.impl.io.SessionInputBufferImpl;
+import org.apache.hc.core5.http.message.StatusLine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class EngineStream implements AutoCloseable {
     private static final int OUTPUT = 1;
     private static final int ERROR = 2;
-    private static final int HEAD = 64 << 10;
+    private static final int MAX_LINE = 64 << 10;
     /** The buffer limit for one output while the other is being read, in bytes. */
     private static final int WAITING = 1 << 20;
     private static final byte[] NOTHING = {};
@@ -70,9 +75,9 @@ final class EngineStream implements AutoCloseable {
             out.write(head.getBytes(StandardCharsets.US_ASCII));
             out.write(content);
             DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
-            String answer = head(in);
-            if (!answer.startsWith("HTTP/1.1 101 ")) {
-                throw new IOException("the engine refuses: " + answer.lines().findFirst().orElse("") + " "
+            HttpResponse response = readHead(in);
+            if (response.getCode() != HttpStatus.SC_SWITCHING_PROTOCOLS) {
+                throw new IOException("the engine refuses: " + new StatusLine(response) + " "
                         + new String(in.readNBytes(in.available()), StandardCharsets.UTF_8).strip());
             }
             return new EngineStream(channel, in, terminal);
@@ -82,16 +87,17 @@ final class EngineStream implements AutoCloseable {
         }
     }
 
-    private static String head(InputStream in) throws IOException {
-        ByteArrayOutputStream head = new ByteArrayOutputStream();
-        while (!head.toString(StandardCharsets.ISO_8859_1).endsWith("\r\n\r\n")) {
-            int b = in.read();
-            if (b < 0 || head.size() > HEAD) {
-                throw new EOFException("the Docker engine's response headers are incomplete");
+    /** A buffer of one byte keeps the parser from reading the streams that follow. */
+    private static HttpResponse readHead(InputStream in) throws IOException {
+        try {
+            HttpResponse response = new DefaultHttpResponseParser().parse(new SessionInputBufferImpl(1, MAX_LINE), in);
+            if (response == null) {
+                throw new EOFException("the Docker engine closed the connection without a response");
             }
-            head.write(b);
+            return response;
+        } catch (HttpException e) {
+            throw new IOException("the Docker engine's response is not valid HTTP", e);
         }
-        return head.toString(StandardCharsets.ISO_8859_1);
     }
 
     /** The process's stdin. Closing it sends EOF. */
