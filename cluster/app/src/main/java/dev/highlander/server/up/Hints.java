@@ -1,5 +1,7 @@
 package dev.highlander.server.up;
 
+import static dev.highlander.host.ShellWords.quoteIfNeeded;
+
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
@@ -33,14 +35,14 @@ record Hints(Path home, Path directory, String path) {
 
     /** The command that watches the cluster's pods. */
     static String kubectl(Path kubeconfig) {
-        return "kubectl --kubeconfig " + quoted(kubeconfig.toString()) + " get pods -A -w";
+        return "kubectl --kubeconfig " + quoteIfNeeded(kubeconfig.toString()) + " get pods -A -w";
     }
 
     /** The commands that query the console at a URL. */
     List<String> console(String url, HighlanderConfig config) {
         HighlanderConfig.Console console = config.console();
         String program = program();
-        String options = url.equals(DEFAULT_CONSOLE) ? "" : " --url " + quoted(url);
+        String options = url.equals(DEFAULT_CONSOLE) ? "" : " --url " + quoteIfNeeded(url);
         if (console.tlsDir().isPresent() && url.startsWith("https://127.0.0.1:")) {
             // Pins the certificate, which need not be issued for this address.
             program = "HIGHLANDER_CONSOLE_TLS_DIR=" + file(console.tlsDir().get()) + " " + program;
@@ -78,7 +80,7 @@ record Hints(Path home, Path directory, String path) {
     /** The command that starts a controller. */
     String controller(Optional<Path> config, Path kubeconfig) {
         return program() + " controller" + config.map(given -> " --config " + file(given)).orElse("")
-                + " --kubeconfig " + quoted(kubeconfig.toString());
+                + " --kubeconfig " + quoteIfNeeded(kubeconfig.toString());
     }
 
     private static String name(Workload workload, HighlanderConfig config) {
@@ -112,12 +114,9 @@ record Hints(Path home, Path directory, String path) {
     private String file(Path file) {
         Path absolute = directory.resolve(file).normalize();
         // A service runs in /, where the reader of its journal is not.
-        return quoted((directory.getParent() != null && absolute.startsWith(directory) && !absolute.equals(directory)
-                ? directory.relativize(absolute)
-                : absolute).toString());
-    }
-
-    private static String quoted(String word) {
-        return word.matches("[-A-Za-z0-9_./:@+,]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return quoteIfNeeded(
+                (directory.getParent() != null && absolute.startsWith(directory) && !absolute.equals(directory)
+                        ? directory.relativize(absolute)
+                        : absolute).toString());
     }
 }

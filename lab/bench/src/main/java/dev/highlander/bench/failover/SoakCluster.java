@@ -1,5 +1,6 @@
 package dev.highlander.bench.failover;
 
+import dev.highlander.host.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +127,7 @@ final class SoakCluster {
 
     private void writeTool(String name, List<String> command) throws IOException {
         Path file = Files.writeString(folder.resolve("bin").resolve(name),
-                command.stream().map(word -> "'" + word.replace("'", "'\\''") + "'")
+                command.stream().map(ShellWords::quote)
                         .collect(Collectors.joining(" ", "#!/bin/sh\nexec ", " \"$@\"\n")));
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }

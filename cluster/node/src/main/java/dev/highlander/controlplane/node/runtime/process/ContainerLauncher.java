@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.ShellWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class ContainerLauncher {
             throws IOException {
         StringBuilder script = new StringBuilder("cd \"$0\" || exit 126\nexec 9<./enter 8>&2 3>/dev/null\n");
         for (Path group : machine.cgroupsOf(directory).files(directory.attempt())) {
-            script.append("echo 0 > ").append(LaunchScript.quote(group.toString())).append(" || exit 126\n");
+            script.append("echo 0 > ").append(ShellWords.quote(group.toString())).append(" || exit 126\n");
         }
         script.append("exec setsid -w \"$@\"");
         List<String> words = new ArrayList<>(List.of("sh", "-c", script.toString(), directory.path().toString()));

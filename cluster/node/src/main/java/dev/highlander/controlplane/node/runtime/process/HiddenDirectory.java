@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import static dev.highlander.controlplane.node.runtime.process.LaunchScript.quote;
+import static dev.highlander.host.ShellWords.quote;
 
 import dev.highlander.controlplane.node.runtime.process.MountPlan.Step;
 import java.io.IOException;

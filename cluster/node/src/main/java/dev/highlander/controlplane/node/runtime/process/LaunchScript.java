@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import static dev.highlander.host.ShellWords.quote;
+
 import dev.highlander.controlplane.node.runtime.Launch;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,10 +67,5 @@ final class LaunchScript {
     /** Generates a {@code launch} script that ends the attempt with a start error. */
     static String failing(String message) {
         return "printf %s " + quote(message) + " >problem\nexit 128\n";
-    }
-
-    /** Quotes a word literally for the shell. */
-    static String quote(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.host.ShellWords;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -37,11 +38,11 @@ final class ReadOnlyRoot {
                 END
                 exec "$@\""""
                 .replace("WRITABLE", writable);
-        return "unshare -m sh -c " + LaunchScript.quote(script) + (mirrored ? " \"$root\" " : " '' ");
+        return "unshare -m sh -c " + ShellWords.quote(script) + (mirrored ? " \"$root\" " : " '' ");
     }
 
     private static void add(String path, StringBuilder patterns) {
-        String quoted = LaunchScript.quote(path);
+        String quoted = ShellWords.quote(path);
         patterns.append(patterns.isEmpty() ? "" : "|").append(quoted).append('|').append(quoted).append("/*");
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.runtime.process;
 
+import dev.highlander.host.ShellWords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ final class TerminalDevice {
 
     /** Wraps a command to run in a new terminal, which also shows start-up errors. */
     static List<String> around(List<String> command) {
-        String line = command.stream().map(LaunchScript::quote)
+        String line = command.stream().map(ShellWords::quote)
                 .collect(Collectors.joining(" ", "stty echo; exec 8>&2; exec ", ""));
         return List.of("script", "-qefc", line, "/dev/null");
     }
