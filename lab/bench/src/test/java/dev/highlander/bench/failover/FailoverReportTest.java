@@ -1,5 +1,6 @@
 package dev.highlander.bench.failover;
 
+import static dev.highlander.bench.failover.HistoryTest.beat;
 import static dev.highlander.bench.failover.HistoryTest.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,9 +17,12 @@ class FailoverReportTest {
 
     @Test
     void theSlowestTakeoverIsJudgedAgainstTheLeaseAndTheDeployment() {
-        run.trials.add(trial(Subject.STANDBY, "node-cut-off", Expected.RESTARTS, "a:0 a:2200 b:2300 b:3000"));
-        run.trials.add(trial(Subject.STANDBY, "node-killed", Expected.RESTARTS, "a:0 a:1000 b:2700 b:3000"));
-        run.trials.add(trial(Subject.DEPLOYMENT, "node-cut-off", Expected.EITHER, "a:0 b:36000 a:36500 b:36500"));
+        run.trials.add(trial(Subject.STANDBY, "node-cut-off", Expected.RESTARTS, beat("a", 0), beat("a", 22),
+                beat("b", 23), beat("b", 30)));
+        run.trials.add(trial(Subject.STANDBY, "node-killed", Expected.RESTARTS, beat("a", 0), beat("a", 10),
+                beat("b", 27), beat("b", 30)));
+        run.trials.add(trial(Subject.DEPLOYMENT, "node-cut-off", Expected.EITHER, beat("a", 0), beat("b", 360),
+                beat("a", 365), beat("b", 365)));
 
         assertThat(Target.of(run)).extracting(Target::measured, Target::limit, Target::met)
                 .extracting(Object::toString)
@@ -28,7 +32,8 @@ class FailoverReportTest {
 
     @Test
     void anOverlapOfOursFailsTheRunAndShowsInTheTimeline() {
-        Trial trial = trial(Subject.LOCK, "lock-killed", Expected.RESTARTS, "a:0 b:1110 a:1111 b:1200 c:1300 c:3000");
+        Trial trial = trial(Subject.LOCK, "lock-killed", Expected.RESTARTS, beat("a", 0), beat("b", 11.1),
+                beat("a", 11.11), beat("b", 12), beat("c", 13), beat("c", 30));
         run.trials.add(trial);
 
         assertThat(report.passed()).isFalse();
@@ -38,7 +43,8 @@ class FailoverReportTest {
 
     @Test
     void theReportLeadsWithTheTimeUntilTheSuccessorRunsAndIsReady() {
-        run.trials.add(trial(Subject.NO_STANDBY, "node-cut-off", Expected.RESTARTS, "a:0 a:2200 b:2700 b:3000"));
+        run.trials.add(trial(Subject.NO_STANDBY, "node-cut-off", Expected.RESTARTS, beat("a", 0), beat("a", 22),
+                beat("b", 27), beat("b", 30)));
         assertThat(report.text()).doesNotContain("Ready again");
 
         run.ready.observe("pod", true, Duration.ofSeconds(25));
@@ -54,7 +60,8 @@ class FailoverReportTest {
 
     @Test
     void aStopWithoutCauseFailsTheRun() {
-        run.trials.add(trial(Subject.STANDBY, Trial.BUSY, Expected.KEEPS_RUNNING, "a:0 a:2000 b:2100 b:3000"));
+        run.trials.add(trial(Subject.STANDBY, Trial.BUSY, Expected.KEEPS_RUNNING, beat("a", 0), beat("a", 20),
+                beat("b", 21), beat("b", 30)));
 
         assertThat(report.passed()).isFalse();
         assertThat(Target.of(run)).contains(new Target("false stops", 1, 0, ""));
@@ -62,15 +69,18 @@ class FailoverReportTest {
 
     @Test
     void aHandOverIsJudgedAgainstTheStatefulSetWithoutTheProgramsOwnStop() {
-        run.trials.add(trial(Subject.STANDBY, Trial.HAND_OVER, Expected.RESTARTS, "a:0 a:1500 b:1510 b:2000"));
-        run.trials.add(trial(Subject.STATEFUL_SET, Trial.HAND_OVER, Expected.RESTARTS, "a:0 a:1100 b:1300 b:2000"));
+        run.trials.add(trial(Subject.STANDBY, Trial.HAND_OVER, Expected.RESTARTS, beat("a", 0), beat("a", 15),
+                beat("b", 15.1), beat("b", 20)));
+        run.trials.add(trial(Subject.STATEFUL_SET, Trial.HAND_OVER, Expected.RESTARTS, beat("a", 0), beat("a", 11),
+                beat("b", 13), beat("b", 20)));
 
         assertThat(Target.of(run)).contains(new Target("hand-over alone <= StatefulSet / 10", 0.1, 0.2, "s"));
     }
 
     @Test
     void eachHostileProgramHasARowOfItsOwn() {
-        Trial seen = trial(Subject.HOSTILE, "drain", Expected.RESTARTS, "a:0 a:1500 a:1400 b:1600 b:3000");
+        Trial seen = trial(Subject.HOSTILE, "drain", Expected.RESTARTS, beat("a", 0), beat("a", 15), beat("a", 14),
+                beat("b", 16), beat("b", 30));
         for (String name : List.of("busy-1", "slow-sigint-1", "busy-2")) {
             run.trials.add(new Trial(seen.subject(), seen.fault(), name, seen.expected(), seen.at(), seen.until(),
                     seen.instances(), seen.podStart()));

@@ -14,31 +14,38 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class HistoryTest {
-    /** From heartbeats such as {@code a:100}, in hundredths of a second. */
-    static History history(String beats) {
+    /** A heartbeat of one instance of the program. */
+    record Beat(String instance, long centiseconds) {}
+
+    static Beat beat(String instance, double seconds) {
+        return new Beat(instance, Math.round(seconds * 100));
+    }
+
+    static History history(Beat... beats) {
         History history = new History();
         Set<String> known = new HashSet<>();
-        for (String beat : beats.split(" ", -1)) {
-            history.add(beat.replace(':', ' ') + (known.add(beat.substring(0, 1)) ? " pod node 0" : ""));
+        for (Beat beat : beats) {
+            history.add(beat.instance + " " + beat.centiseconds + (known.add(beat.instance) ? " pod node 0" : ""));
         }
         return history;
     }
 
     /** A fault at 10 s, observed until the last heartbeat or 30 s. */
-    static Trial trial(Subject subject, String fault, Expected expected, String beats) {
+    static Trial trial(Subject subject, String fault, Expected expected, Beat... beats) {
         Duration until = history(beats).latest().map(History.Instance::last)
                 .filter(last -> last.compareTo(ofSeconds(30)) > 0).orElse(ofSeconds(30));
         return new Trial(subject, fault, "p", expected, ofSeconds(10), until,
                 history(beats).between(ofSeconds(10), until), Optional.empty());
     }
 
-    private static Trial trial(String beats) {
+    private static Trial trial(Beat... beats) {
         return trial(Subject.STANDBY, "fault", Expected.RESTARTS, beats);
     }
 
     @Test
     void theGapIsTheLongestSilenceAndTheTakeoverCountsFromTheFault() {
-        Trial trial = trial("z:1 z:2 a:500 a:2200 b:2350 b:2400 c:2700 c:3000");
+        Trial trial = trial(beat("z", 0.01), beat("z", 0.02), beat("a", 5), beat("a", 22), beat("b", 23.5),
+                beat("b", 24), beat("c", 27), beat("c", 30));
 
         assertThat(trial.overlap()).isZero();
         assertThat(trial.gap()).isEqualTo(ofSeconds(3));
@@ -48,7 +55,7 @@ class HistoryTest {
 
     @Test
     void aProgramThatStaysDownHasAGapUntilTheEnd() {
-        Trial trial = trial("a:0 a:995");
+        Trial trial = trial(beat("a", 0), beat("a", 9.95));
 
         assertThat(trial.gap()).isEqualTo(ofMillis(20_050));
         assertThat(trial.takeover()).isEmpty();
@@ -57,7 +64,7 @@ class HistoryTest {
 
     @Test
     void anOldInstanceThatOutlivesItsSuccessorsOverlapsWithEach() {
-        Trial trial = trial("a:0 b:1100 b:1200 c:1500 c:1550 a:3000");
+        Trial trial = trial(beat("a", 0), beat("b", 11), beat("b", 12), beat("c", 15), beat("c", 15.5), beat("a", 30));
 
         assertThat(trial.overlap()).isEqualTo(ofMillis(1500));
         assertThat(trial.gap()).isZero();
@@ -65,17 +72,19 @@ class HistoryTest {
 
     @Test
     void withinOneTickTheOrderOfTheLinesDecides() {
-        assertThat(history("a:0 a:7 b:7 b:9").overlap()).isZero();
-        assertThat(history("a:0 b:7 a:7 b:9").overlap()).isEqualTo(ofMillis(10));
+        assertThat(history(beat("a", 0), beat("a", 0.07), beat("b", 0.07), beat("b", 0.09)).overlap()).isZero();
+        assertThat(history(beat("a", 0), beat("b", 0.07), beat("a", 0.07), beat("b", 0.09)).overlap())
+                .isEqualTo(ofMillis(10));
     }
 
     @Test
     void aFirstLineThatWasWrittenLateHidesNoOverlap() {
-        assertThat(history("a:0 a:50 b:20 b:60").overlap()).isEqualTo(ofMillis(300));
+        assertThat(history(beat("a", 0), beat("a", 0.5), beat("b", 0.2), beat("b", 0.6)).overlap())
+                .isEqualTo(ofMillis(300));
     }
 
     @Test
     void aDamagedLineIsNotSkipped() {
-        assertThatThrownBy(() -> history("a:0").add("b 5")).hasMessageContaining("heartbeat 2 is damaged");
+        assertThatThrownBy(() -> history(beat("a", 0)).add("b 5")).hasMessageContaining("heartbeat 2 is damaged");
     }
 }

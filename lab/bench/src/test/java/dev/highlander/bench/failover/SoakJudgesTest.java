@@ -1,5 +1,6 @@
 package dev.highlander.bench.failover;
 
+import static dev.highlander.bench.failover.HistoryTest.beat;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,8 +33,9 @@ class SoakJudgesTest {
 
     @Test
     void interleavedHeartbeatsAreAnOverlap() {
-        assertThat(overlap("a:100 a:200 b:210 b:300").passed()).isTrue();
-        assertThat(overlap("a:100 b:150 a:200 b:300").violations()).containsExactly("web ran twice for 500 ms");
+        assertThat(overlap(beat("a", 1), beat("a", 2), beat("b", 2.1), beat("b", 3)).passed()).isTrue();
+        assertThat(overlap(beat("a", 1), beat("b", 1.5), beat("a", 2), beat("b", 3)).violations())
+                .containsExactly("web ran twice for 500 ms");
     }
 
     @Test
@@ -201,7 +203,7 @@ class SoakJudgesTest {
         return new Instance(pod, "node-1", Duration.ZERO, ofSeconds(firstSecond), ofSeconds(lastSecond), 0, 0);
     }
 
-    private static Verdict overlap(String beats) {
+    private static Verdict overlap(HistoryTest.Beat... beats) {
         return SoakRecord.overlap(Map.of("web", HistoryTest.history(beats).between(Duration.ZERO, ofSeconds(10))));
     }
 

@@ -13,15 +13,19 @@ final class EphemeralRows {
     private EphemeralRows() {}
 
     /**
-     * A statement for the start of a call's transaction, which gives each such lease that is acquired a row of {@code leader_epochs}. A row that
-     * exists is only locked, so that no sweep deletes it before the grant. Empty if there is no such lease.
+     * A statement for the start of a call's transaction, which gives each such lease that is acquired a row of {@code leader_epochs}. Empty if there
+     * is no such lease.
+     *
+     * <p>A row that exists must be locked, so that no sweep deletes it before the grant. {@code do nothing} would not lock it. {@code do update}
+     * does, also if its condition is false and it changes nothing.
      */
     static String seed(LeaseDatabase database, List<LeaseRequest> steps) {
-        return steps.stream().anyMatch(EphemeralLeases::acquires)
-                ? "insert into " + database.qualified("leader_epochs") + " (key, epoch)"
-                        + " select key, (date_part('epoch', clock_timestamp()) * 1000000)::bigint"
-                        + " from unnest(?) as key order by key on conflict (key) do update set epoch = 0 where false;"
-                : "";
+        if (steps.stream().noneMatch(EphemeralLeases::acquires)) {
+            return "";
+        }
+        return "insert into " + database.qualified("leader_epochs") + " (key, epoch)"
+                + " select key, (date_part('epoch', clock_timestamp()) * 1000000)::bigint"
+                + " from unnest(?) as key order by key on conflict (key) do update set epoch = 0 where false;";
     }
 
     /** The parameter of {@link #seed}. */
@@ -33,18 +37,19 @@ final class EphemeralRows {
     /** Deletes old records, and returns how many. */
     static int sweep(Connection connection, LeaseDatabase database, Duration timeout) throws SQLException {
         LeaseDatabase.bound(connection, timeout);
+        String locks = database.qualified("leader_locks");
+        String epochs = database.qualified("leader_epochs");
+        String settings = "select set_config('statement_timeout', '" + LeaseCall.statementTimeout(timeout) + "', true),"
+                + " set_config('synchronous_commit', 'off', true);";
+        String oldKeys = "select key from " + locks + " l join " + epochs + " e using (key)"
+                + " where key like '%" + EphemeralLeases.SUFFIX + "'"
+                + " and l.expires_at < now() - interval '" + EphemeralLeases.RETENTION.toSeconds() + " seconds'"
+                + " limit " + EphemeralLeases.SWEEP_SIZE + " for update skip locked";
+        String delete = "with old as (" + oldKeys + "),"
+                + " locks as (delete from " + locks + " where key in (select key from old))"
+                + " delete from " + epochs + " where key in (select key from old)";
         try (Statement statement = connection.createStatement()) {
-            statement.execute("""
-                    select set_config('statement_timeout', '%s', true), set_config('synchronous_commit', 'off', true);
-                    with old as (
-                        select key from %s l join %s e using (key)
-                        where key like '%%%s' and l.expires_at < now() - interval '%s seconds'
-                        limit %s for update skip locked
-                    ), locks as (delete from %2$s where key in (select key from old))
-                    delete from %3$s where key in (select key from old)""".formatted(
-                    LeaseCall.statementTimeout(timeout), database.qualified("leader_locks"),
-                    database.qualified("leader_epochs"), EphemeralLeases.SUFFIX, EphemeralLeases.RETENTION.toSeconds(),
-                    EphemeralLeases.SWEEP_SIZE));
+            statement.execute(settings + delete);
             statement.getMoreResults();
             return statement.getUpdateCount();
         }

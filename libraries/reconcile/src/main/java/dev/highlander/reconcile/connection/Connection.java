@@ -62,31 +62,17 @@ final class Connection {
      */
     CompletableFuture<HttpResponse<AsyncBody>> send(StandardHttpRequest request,
             AsyncBody.Consumer<List<ByteBuffer>> consumer, IntConsumer status) {
-        CompletableFuture<HttpResponse<AsyncBody>> response = new CompletableFuture<>();
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        track(ended, ended::completeExceptionally);
-        var ignored = ended.exceptionally(failure -> {
-            response.completeExceptionally(failure);
-            return null;
-        });
+        Exchange exchange = new Exchange(status);
+        track(exchange.ended, exchange::abort);
         CompletableFuture<Void> ready = request.isForStreaming() ? opened : CompletableFuture.completedFuture(null);
-        var _ = ready.thenCompose(open -> http.consumeBytesDirect(request, consumer))
-                .whenComplete((head, failure) -> {
-                    if (failure != null) {
-                        ended.completeExceptionally(failure);
-                        return;
-                    }
-                    AsyncBody body = head.body();
-                    var unusedEnd = body.done().whenComplete((result, error) -> ended.complete(null));
-                    var unusedAbort = ended.exceptionally(reason -> {
-                        body.done().completeExceptionally(reason);
-                        body.cancel();
-                        return null;
-                    });
-                    status.accept(head.code());
-                    response.complete(head);
-                });
-        return response;
+        var _ = ready.thenCompose(_ -> http.consumeBytesDirect(request, consumer)).whenComplete((head, failure) -> {
+            if (failure == null) {
+                exchange.receive(head);
+            } else {
+                exchange.abort(failure);
+            }
+        });
+        return exchange.response;
     }
 
     CompletableFuture<WebSocketResponse> openWebSocket(StandardWebSocketBuilder request, WebSocket.Listener listener) {
@@ -106,6 +92,37 @@ final class Connection {
         IOException reason = closedBecause;
         if (reason != null) {
             abort.accept(reason);
+        }
+    }
+
+    /** One request. An abort fails the response if its head has not arrived, and otherwise the body. */
+    private static final class Exchange {
+        private final IntConsumer status;
+        private final CompletableFuture<HttpResponse<AsyncBody>> response = new CompletableFuture<>();
+        /** Completes at the end of the body, and fails at an abort. */
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        Exchange(IntConsumer status) {
+            this.status = status;
+        }
+
+        void receive(HttpResponse<AsyncBody> head) {
+            AsyncBody body = head.body();
+            var _ = body.done().whenComplete((_, _) -> ended.complete(null));
+            // This runs at once if the abort came before the head.
+            var _ = ended.exceptionally(reason -> {
+                body.done().completeExceptionally(reason);
+                body.cancel();
+                return null;
+            });
+            status.accept(head.code());
+            response.complete(head);
+        }
+
+        void abort(Throwable reason) {
+            if (ended.completeExceptionally(reason)) {
+                response.completeExceptionally(reason);
+            }
         }
     }
 

@@ -32,23 +32,25 @@ class LoadRoundsTest {
 
     @Test
     void aNewManagerWaitsForLoadsThatWereMeasuredInItsTerm() {
-        assertThat(turn(even, LEASE - 1)).isEqualTo(even);
-        assertThat(turn(even, LEASE)).isNotEqualTo(even);
+        assertThat(reconcile(even, LEASE - 1)).isEqualTo(even);
+        assertThat(reconcile(even, LEASE)).isNotEqualTo(even);
     }
 
     @Test
     void loadsSetTheTargetRingOnceAndItStaysUntilTheNextRound() {
-        Ring course = turn(even, LEASE);
+        Ring target = reconcile(even, LEASE);
 
-        assertThat(turn(even, LEASE + 1)).as("while nothing has set out yet").isEqualTo(course);
-        assertThat(turn(course, 2 * LEASE)).as("arrived, and the loads are the old ones").isEqualTo(course);
-        assertThat(turn(course, 2 * LEASE + 1).slotsOf("busy").size()).isLessThan(course.slotsOf("busy").size());
+        assertThat(reconcile(even, LEASE + 1)).as("before any slot has moved").isEqualTo(target);
+        assertThat(reconcile(target, 2 * LEASE)).as("the target is reached, but the loads predate the moves")
+                .isEqualTo(target);
+        assertThat(reconcile(target, 2 * LEASE + 1).slotsOf("busy").size()).isLessThan(target.slotsOf("busy").size());
     }
 
-    private Ring turn(Ring present, long now) {
+    /** One pass of the manager. Returns the ring that it aims at. */
+    private Ring reconcile(Ring present, long now) {
         Ring target = rounds.strategy(config, rounds.isDue(config, List.of(), now)).assign(present, UNEVEN);
-        Turn.Write some = new Turn.Write(ShardInstanceSpec.joining("busy", "config"), false, "moves");
-        rounds.follow(new Turn(target.equals(present) ? List.of() : List.of(some), 0, target), now);
+        Turn.Write move = new Turn.Write(ShardInstanceSpec.joining("busy", "config"), false, "moves");
+        rounds.follow(new Turn(target.equals(present) ? List.of() : List.of(move), 0, target), now);
         return target;
     }
 }

@@ -55,30 +55,46 @@ public record Hold(Pod marker, List<ClassifiedVolume> disks) {
         }
         String names = disks.stream().map(disk -> disk.volume().csi().orElseThrow().uniqueName()).sorted()
                 .collect(Collectors.joining("\n"));
-        PodSpec spec = NodeMarkers.spec(target, pod, HelperPods.IDLE).withNodeName(node).withRestartPolicy("Always")
-                // A pod that terminates on a lost node would bind the scheduler for ever.
-                .withTerminationGracePeriodSeconds(0L).build();
-        if (!disks.stream().allMatch(ClassifiedVolume::refusesSecondAttachment)) {
-            // A kubelet that returns full or under pressure rejects any other pod, which would end the hold before the unmount.
-            spec.setPriorityClassName(CRITICAL);
-        }
-        PodAffinityTerm term = spec.getAffinity().getPodAntiAffinity()
-                .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
-        term.setTopologyKey(TOPOLOGY);
-        if (NodeMarkers.belongsToJob(pod)) {
-            // A CronJob's template may have no label of its own, and the hold must not stop the namespace's servers.
-            term.getLabelSelector()
-                    .setMatchExpressions(List.of(new LabelSelectorRequirement(JOB_LABEL, "Exists", List.of())));
-        }
-        String identity = String.join("\n", target.key().toString(),
-                term.getLabelSelector().getMatchLabels().toString(), node, names);
+        PodSpec spec = markerSpec(target, pod, disks, node);
         Pod marker = new PodBuilder()
                 .withNewMetadataLike(NodeMarkers.metadata(pod, InjectedMarks.LOST_NODE, LABEL_VALUE))
-                .withName("highlander-hold-" + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8)))
+                .withName(markerName(target, spec, names))
                 .addToLabels(Marks.TENANT, NodeMarkers.tenantOf(target, pod)).addToAnnotations(DISKS, names)
                 .addToAnnotations(InjectedMarks.LEASE, GuardedPod.lease(pod).orElseThrow()).endMetadata()
                 .withSpec(spec).build();
         return Optional.of(new Hold(protect(marker), disks));
+    }
+
+    /** An idle pod that is bound to the lost node, and whose anti-affinity covers the whole cluster. */
+    private static PodSpec markerSpec(GuardTarget target, Pod pod, List<ClassifiedVolume> disks, String node) {
+        PodSpec spec = NodeMarkers.spec(target, pod, HelperPods.IDLE).withNodeName(node).withRestartPolicy("Always")
+                // With a grace period, the deleted marker would wait for its lost node, and the scheduler would obey it for ever.
+                .withTerminationGracePeriodSeconds(0L).build();
+        if (!disks.stream().allMatch(ClassifiedVolume::refusesSecondAttachment)) {
+            // The node may return full or under pressure. Its kubelet then rejects all but critical pods, which would end the hold
+            // while the disk is still mounted.
+            spec.setPriorityClassName(CRITICAL);
+        }
+        PodAffinityTerm term = antiAffinity(spec);
+        term.setTopologyKey(TOPOLOGY);
+        if (NodeMarkers.belongsToJob(pod)) {
+            // A CronJob's template may have no label of its own. The selector would then match every pod of the namespace, so it is
+            // narrowed to the pods of Jobs.
+            term.getLabelSelector()
+                    .setMatchExpressions(List.of(new LabelSelectorRequirement(JOB_LABEL, "Exists", List.of())));
+        }
+        return spec;
+    }
+
+    /** The same workload, selector, node and disks give the same name, so that a hold is placed only once. */
+    private static String markerName(GuardTarget target, PodSpec spec, String diskNames) {
+        String selector = antiAffinity(spec).getLabelSelector().getMatchLabels().toString();
+        String identity = String.join("\n", target.key().toString(), selector, spec.getNodeName(), diskNames);
+        return "highlander-hold-" + UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static PodAffinityTerm antiAffinity(PodSpec spec) {
+        return spec.getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
     }
 
     /** The marker that takes the place of one which is not {@link #isProtected protected}. A repeated call gives the same name. */

@@ -30,6 +30,13 @@ public record OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, b
         this(holder, standby, injected, paused, pinned, controller, storage, candidates, false, true, Optional.empty());
     }
 
+    /** For an injected manifest, which is neither paused nor pinned, and shows no node. */
+    public static OutageFacts ofManifest(Pod holder, Optional<Pod> standby, Controller controller, PodStorage storage) {
+        return new OutageFacts(holder, standby, /* injected= */ true, /* paused= */ false, /* pinned= */ false,
+                controller,
+                new Storage(storage, Set.of(), List.of()), new Candidates.Unknown("the manifest shows no node"));
+    }
+
     /** The controller that serves the workload. */
     public sealed interface Controller {
         /** How it classifies volumes; with the defaults if that is not known. */

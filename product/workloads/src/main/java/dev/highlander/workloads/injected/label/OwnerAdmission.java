@@ -30,6 +30,24 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
     private static final String INSTALLATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector="
             + InjectedMarks.GUARD;
 
+    /** The object under review, and its stored version unless it is new. */
+    private record Change(ManifestObject owner, Optional<ManifestObject> stored) {
+        String template() {
+            return Resolution.hashOf(owner);
+        }
+
+        boolean hasNewTemplate() {
+            return stored.isEmpty() || !Resolution.hashOf(stored.get()).equals(template());
+        }
+    }
+
+    /**
+     * The configs of a template's images.
+     *
+     * @param upToDate false if the caller's limit has prevented a read, so that the configs are the pinned ones
+     */
+    private record Images(Map<String, ImageConfig> configs, boolean upToDate, List<String> warnings) {}
+
     /**
      * Returns the warnings for the user.
      *
@@ -48,67 +66,87 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         }
         OwnerRules.checkShape(owner);
         OwnerRules.checkPlatform(owner, owner.podSpec(), settings.guard().architectures());
+        return admitServed(owner, dryRun, mayRead);
+    }
+
+    /** Admits an object whose pods this controller will guard. */
+    private List<String> admitServed(ManifestObject owner, boolean dryRun, IntPredicate mayRead) throws IOException {
         Owners owners = new Owners(api);
-        Optional<ManifestObject> before = owners.stored(owner);
-        before.ifPresent(old -> OwnerRules.checkMove(old, owner));
+        Change change = new Change(owner, owners.stored(owner));
+        change.stored().ifPresent(stored -> OwnerRules.checkMove(stored, owner));
         LabelRecords records = new LabelRecords(api, owner);
-        Resolutions known = records.read();
-        LabelInjector injector = new LabelInjector(owner, known.keepsTags());
+        Resolutions resolutions = records.read();
+        LabelInjector injector = new LabelInjector(owner, resolutions.keepsTags());
         injector.checkOptions(settings.identity().tenant());
         List<ManifestObject> siblings = owners.siblings(owner);
         OwnerRules.checkSiblings(owner, siblings);
 
         List<String> warnings = new ArrayList<>(injector.ignoredOptions());
-        String template = Resolution.hashOf(owner);
-        boolean changed = before.filter(old -> Resolution.hashOf(old).equals(template)).isEmpty();
-        Map<String, ImageConfig> images = known.pins(template);
-        images.keySet().retainAll(injector.imagesToRead());
-        boolean read = readImages(owner, injector, images, changed, mayRead, warnings);
-
+        Images images = readImages(change, injector, resolutions, mayRead);
+        warnings.addAll(images.warnings());
         Pod pod = PodTrial.podOf(owner);
-        warnings.addAll(injector.guard(pod, settings.guardImage(), settings.guard().architectures(), images, siblings));
+        warnings.addAll(injector.guard(pod, settings.guardImage(), settings.guard().architectures(), images.configs(),
+                siblings));
         AgentResources.sharedLimitWarning(pod.getSpec()).ifPresent(warnings::add);
-        if (changed && owner.replicas() > 0) {
-            PodTrial trial = new PodTrial(api, owner,
-                    before.isPresent() ? owners.livePod(before.get()) : Optional.empty());
-            warnings.addAll(trial.check(pod, settings, pullSecrets));
-            // A full quota rejects even an account that exists.
-            if (known.entries().isEmpty() && before.filter(ManifestObject::hasGuardLabel).isEmpty()) {
-                trial.checkRights(settings, before.filter(ManifestObject::isGuarded).isPresent());
-            }
+
+        if (change.hasNewTemplate() && owner.replicas() > 0) {
+            warnings.addAll(tryPod(change, pod, owners, resolutions));
         }
-        if (changed && read && !dryRun && before.isPresent()) {
-            Resolutions.Version old = Resolutions.Version.of(before.get());
-            leaveHint(records, known, new Resolutions.Hint(old.uid(), old.generation(), template, images));
+        if (change.hasNewTemplate() && change.stored().isPresent() && images.upToDate() && !dryRun) {
+            Resolutions.Version old = Resolutions.Version.of(change.stored().get());
+            leaveHint(records, resolutions,
+                    new Resolutions.Hint(old.uid(), old.generation(), change.template(), images.configs()));
         }
-        RelatedObjects related = new RelatedObjects(api);
-        warnings.addAll(
-                Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
-        related.errors()
-                .forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
+        warnings.addAll(preflightWarnings(owner, pod));
         return Collections.unmodifiableList(warnings);
     }
 
-    /** Adds the missing images to the known ones, and reads all again for a changed template. False if the caller may not. */
-    private boolean readImages(ManifestObject owner, LabelInjector injector, Map<String, ImageConfig> images,
-            boolean changed,
-            IntPredicate mayRead, List<String> warnings)
+    /** Reads the images that are not pinned yet. For a new template it reads those with a tag again. */
+    private Images readImages(Change change, LabelInjector injector, Resolutions resolutions, IntPredicate mayRead)
             throws IOException {
-        Set<String> names = injector.imagesToRead();
-        names.removeIf(image -> images.containsKey(image) && (!changed || image.contains("@")));
+        boolean newTemplate = change.hasNewTemplate();
+        Map<String, ImageConfig> pinned = resolutions.pins(change.template());
+        pinned.keySet().retainAll(injector.imagesToRead());
+        Set<String> toRead = injector.imagesToRead();
+        toRead.removeIf(image -> pinned.containsKey(image) && (!newTemplate || image.contains("@")));
+
         // A hint without a read counts too, or its writes could crowd out those of the leader.
-        int cost = Math.max(names.size(), changed ? images.size() : 0);
+        int cost = Math.max(toRead.size(), newTemplate ? pinned.size() : 0);
         if (cost > 0 && !mayRead.test(cost)) {
-            if (images.keySet().containsAll(names)) {
-                return false; // The leader reads them.
+            if (!pinned.keySet().containsAll(toRead)) {
+                throw new IOException("too many images were read for this namespace or caller; try again in a minute");
             }
-            throw new IOException("too many images were read for this namespace or caller; try again in a minute");
+            // The leader reads them later.
+            return new Images(pinned, /* upToDate= */ false, List.of());
         }
+        List<String> warnings = new ArrayList<>();
         // Rejected credentials would keep a pinned image at its digest for good.
-        images.putAll(resolver.read(owner, names, (image, failure) -> Optional.ofNullable(images.get(image))
+        pinned.putAll(resolver.read(change.owner(), toRead, (image, failure) -> Optional.ofNullable(pinned.get(image))
                 .filter(_ -> !(injector.pins(image) && failure instanceof ImageConfig.UnauthorizedException)),
                 warnings::add));
-        return true;
+        return new Images(pinned, /* upToDate= */ true, warnings);
+    }
+
+    /** Has the API server check the guarded pod, and at the first admission the agent's rights. Returns the warnings. */
+    private List<String> tryPod(Change change, Pod pod, Owners owners, Resolutions resolutions) throws IOException {
+        Optional<ManifestObject> stored = change.stored();
+        PodTrial trial = new PodTrial(api, change.owner(),
+                stored.isPresent() ? owners.livePod(stored.get()) : Optional.empty());
+        List<String> warnings = trial.check(pod, settings, pullSecrets);
+        // Later admissions skip this check, because a full quota rejects even an account that exists.
+        if (resolutions.entries().isEmpty() && stored.filter(ManifestObject::hasGuardLabel).isEmpty()) {
+            trial.checkRights(settings, stored.filter(ManifestObject::isGuarded).isPresent());
+        }
+        return warnings;
+    }
+
+    private List<String> preflightWarnings(ManifestObject owner, Pod pod) throws IOException {
+        RelatedObjects related = new RelatedObjects(api);
+        List<String> warnings = Preflight.warnings(owner, pod.getSpec(), related.of(owner),
+                VolumeClassifier.of(settings.guard()));
+        related.errors()
+                .forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
+        return warnings;
     }
 
     private static void leaveHint(LabelRecords records, Resolutions known, Resolutions.Hint hint) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.highlander.workloads.guard.outage.OutageEstimator;
 import dev.highlander.workloads.guard.outage.OutageFacts;
-import dev.highlander.workloads.guard.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.guard.outage.OutageFacts.Controller;
 import dev.highlander.workloads.guard.outage.OutagePart.Kind;
 import dev.highlander.workloads.guard.pod.GuardShape;
@@ -21,8 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The large parts of the outage after a node's loss that a manifest shows. */
 final class OutageWarnings {
@@ -35,27 +32,32 @@ final class OutageWarnings {
         Pod holder = new PodBuilder().withNewMetadata()
                 .withAnnotations(object.texts(object.template() + "/metadata/annotations")).endMetadata().withSpec(pod)
                 .build();
-        // Nobody waits for a cron job to be ready, but a run that is left on a lost node keeps the next from starting.
-        boolean cronJob = object.is(ManifestObject.CRON_JOB);
-        List<String> warnings = OutageEstimator
-                .estimate(new OutageFacts(holder, shape.standbys() > 0 ? Optional.of(holder) : Optional.empty(), true,
-                        false, false,
-                        controller,
-                        new OutageFacts.Storage(storage, Set.of(), List.of()),
-                        new Candidates.Unknown("the manifest shows no node")))
-                .parts().stream().filter(part -> part.large() && part.kind() != Kind.REPLACEMENT)
-                .filter(part -> !cronJob || (part.kind() == Kind.VOLUME && storage.isUnfenced()))
-                .map(part -> (part.delay().least().isPositive()
+        Optional<Pod> standby = shape.standbys() > 0 ? Optional.of(holder) : Optional.empty();
+        OutageFacts facts = OutageFacts.ofManifest(holder, standby, controller, storage);
+
+        List<String> warnings = new ArrayList<>();
+        for (var part : OutageEstimator.estimate(facts).parts()) {
+            if (part.large() && matters(part.kind(), object, storage)) {
+                String delay = part.delay().least().isPositive()
                         ? "a failover takes " + part.delay().text() + " longer: "
-                        : "")
-                        + part.explanation())
-                .collect(Collectors.toCollection(ArrayList::new));
+                        : "";
+                warnings.add(delay + part.explanation());
+            }
+        }
         if (shape.keepsOldPod() && shape.standbys() == 0 && storage.isUnfenced()) {
             warnings.add("an update keeps the old pod. If a node is lost meanwhile, the other pod takes over even on an"
                     + " unfenced volume; set `strategy: {type: Recreate}`, or "
                     + LateWrites.howToAccept(storage.unfenced()));
         }
         return warnings;
+    }
+
+    private static boolean matters(Kind kind, ManifestObject object, PodStorage storage) {
+        if (object.is(ManifestObject.CRON_JOB)) {
+            // Nobody waits for a cron job to be ready, but a run that is left on a lost node keeps the next from starting.
+            return kind == Kind.VOLUME && storage.isUnfenced();
+        }
+        return kind != Kind.REPLACEMENT;
     }
 
     /** The pod's volumes, with those of a StatefulSet's claim templates, as far as the manifest shows them. */

@@ -66,23 +66,23 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
 
     /** Drops what is too old or too much, and forms a message if one is due. Not while a request is in flight. */
     Outbox prepare(Receiver receiver, long now) {
-        List<Entry> current = receiver.isPing() ? newestOfEachWorkload() : entries;
-        if (current.size() < entries.size()) {
-            return withEntries(current).withBatch(0).prepare(receiver, now);
-        }
-        int expired = (int) entries.stream().takeWhile(entry -> now - entry.queued > RETENTION).count();
+        Outbox outbox = receiver.isPing() ? withoutSupersededPings() : this;
+        int expired = (int) outbox.entries.stream().takeWhile(entry -> now - entry.queued > RETENTION).count();
         if (expired > 0) {
-            return drop(expired, "not delivered within a day: " + error, now);
+            return outbox.drop(expired, "not delivered within a day: " + error, now);
         }
-        if (entries.size() > MAX_ENTRIES) {
-            return drop(entries.size() - MAX_ENTRIES, "more than " + MAX_ENTRIES + " were waiting", now)
-                    .prepare(receiver, now);
+        int surplus = outbox.entries.size() - MAX_ENTRIES;
+        if (surplus > 0) {
+            outbox = outbox.drop(surplus, "more than " + MAX_ENTRIES + " were waiting", now);
         }
-        Outbox prepared = now - dropped.time > DAY ? withDropped(Dropped.NONE) : this;
-        if (batch == 0 && now >= notBefore) {
-            return prepared.withBatch(receiver.isPing() ? Math.min(1, entries.size()) : entries.size());
+        if (now - outbox.dropped.time > DAY) {
+            outbox = outbox.withDropped(Dropped.NONE);
         }
-        return prepared;
+        if (outbox.batch > 0 || now < notBefore) {
+            return outbox;
+        }
+        int largestMessage = receiver.isPing() ? 1 : MAX_ENTRIES;
+        return outbox.withBatch(Math.min(largestMessage, outbox.entries.size()));
     }
 
     /** The notices of the message to send now; empty if there is none. */
@@ -104,19 +104,19 @@ public record Outbox(List<Entry> entries, int batch, long notBefore, int failure
     }
 
     /** A dead-man service takes a ping as the present state. The newest takes over the oldest's place and age, so that an outage still shows as overdue. */
-    private List<Entry> newestOfEachWorkload() {
+    private Outbox withoutSupersededPings() {
         Map<String, Entry> newest = new LinkedHashMap<>();
         for (Entry entry : entries) {
             newest.merge(entry.notice.workload(), entry, (older, newer) -> new Entry(newer.notice, older.queued));
         }
-        return List.copyOf(newest.values());
+        return newest.size() == entries.size() ? this : withEntries(List.copyOf(newest.values())).withBatch(0);
     }
 
     private Outbox drop(int count, String reason, long now) {
         return withoutFirst(count).withDropped(new Dropped(dropped.count + count, now, reason));
     }
 
-    /** That also ends the current message. */
+    /** Also ends the current message, which began with the first entry. */
     private Outbox withoutFirst(int count) {
         return withEntries(entries.stream().skip(count).toList()).withBatch(0);
     }

@@ -10,22 +10,31 @@ final class WriteLimit {
     private static final long REFILL = Duration.ofMinutes(1).toNanos();
     private static final int BURST = 10;
 
+    /** When the bucket will have all its tokens again. Each write takes one token, and so adds {@link #REFILL}. */
     private long fullAt;
+    /** The time of the first change that is not written yet. */
     private OptionalLong changedAt = OptionalLong.empty();
 
     WriteLimit(long now) {
         fullAt = now;
     }
 
-    /** Notes that there is something to write. Returns how long that has to wait; zero if it is due. */
+    /** Notes that there is something to write. Returns how long that write has to wait; zero if it is due. */
     Duration delay(long now) {
-        changedAt = OptionalLong.of(changedAt.orElse(now));
-        return Duration.ofNanos(
-                Math.max(0, Math.max(changedAt.getAsLong() - now + DELAY, fullAt - now - (BURST - 1) * REFILL)));
+        if (changedAt.isEmpty()) {
+            changedAt = OptionalLong.of(now);
+        }
+        long untilSettled = changedAt.getAsLong() + DELAY - now;
+        long untilOneToken = untilFull(now) - (BURST - 1) * REFILL;
+        return Duration.ofNanos(Math.max(0, Math.max(untilSettled, untilOneToken)));
     }
 
     void written(long now) {
         changedAt = OptionalLong.empty();
-        fullAt = now + Math.max(0, fullAt - now) + REFILL;
+        fullAt = now + untilFull(now) + REFILL;
+    }
+
+    private long untilFull(long now) {
+        return Math.max(0, fullAt - now);
     }
 }
