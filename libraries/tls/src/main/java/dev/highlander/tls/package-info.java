@@ -1,8 +1,8 @@
 /**
- * Reads keys and certificates in PEM, and reloads them when their files change.
+ * Reads keys and certificates in PEM, reloads them when their files change, and tells which hosts need no TLS.
  *
- * <p>Shared by Highlander's own modules; not a supported API. It needs only the JDK, because Bouncy Castle would add a
- * second to every start.
+ * <p>Shared by Highlander's own modules; not a supported API. It needs only the JDK, because Bouncy Castle is slow to
+ * load.
  */
 @NullMarked
 package dev.highlander.tls;

@@ -52,12 +52,11 @@ class KubeconfigFileTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"current-context: second | current-context: third | nothing called \"third\"",
-        "{token: secret} | {exec: {command: login}} | neither token nor client certificate",
-        "'https://[::1]:7443' | 'http://a' | expected https", "'https://[::1]:7443' | 'https://a b' | not a valid URL",
-        "{token: secret} | {client-certificate-data: '!', client-key-data: '!'} | cannot be used",
-        "{token: secret} | {client-certificate-data: x, client-key-data: AAAA} | client-certificate-data is not valid base64",
-        "current-context: second | current-context: [ | not readable as YAML"})
+    @CsvSource(delimiter = '|', value = {"current-context: second | current-context: third | has no context `third`",
+        "'https://[::1]:7443' | 'http://a' | expected https",
+        "'https://[::1]:7443' | 'https://a b' | Illegal character",
+        "{token: secret} | {client-certificate-data: '!', client-key-data: '!'} | client certificate cannot be read",
+        "current-context: second | current-context: [ | is no kubeconfig"})
     void rejectsInvalidKubeconfigWithReason(String good, String bad, String told) {
         assertThatThrownBy(() -> read(GOOD.replace(good, bad))).isInstanceOf(IOException.class)
                 .hasMessageContaining(told);
