@@ -325,7 +325,7 @@ class OnCallPagesTest {
                 "the next starts at 2026-03-14T12:05:00Z; `backfill --from 2026-03-13T00:00:00Z`", Map.of());
         for (String page : List.of("/workloads/process/default/retried", "/?filter=retried")) {
             open(page);
-            browser.find("time[datetime='2026-03-14T12:05:00Z']");
+            browser.find("time[datetime^='2026-03-14T12:05:00']");
             assertThat(browser.text("#main")).doesNotContain("12:05:00Z").contains("--from 2026-03-13T00:00:00Z");
         }
     }

@@ -460,7 +460,7 @@ class CronRunsTest {
         cluster.pass(MINUTE);
         running();
         cluster.all(Job.class).forEach(job -> cluster.client.resource(job).delete());
-        assertThat(stored(RunResult.Interrupted).message()).contains("its Job was deleted");
+        assertThat(stored(RunResult.Interrupted).message()).contains("it was deleted, or replaced");
         assertThat(cluster.leader().context().cache.records()).allMatch(record -> record.getSpec().runs().isEmpty());
 
         cluster.delete(WorkloadKind.CRON_JOB, "c");
