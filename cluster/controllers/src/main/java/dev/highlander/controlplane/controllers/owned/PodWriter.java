@@ -198,7 +198,9 @@ public final class PodWriter {
             throw e;
         }
         expectations.deleted(NamespacedName.of(owner), pod);
-        events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
+        if (!HostProgram.isRun(pod.getSpec())) {
+            events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
+        }
     }
 
     /** Deletes pods concurrently. */
