@@ -25,8 +25,8 @@ report_idle_cpu() { # WHEN
   say "idle CPU $1, in ms/s:$used"
 }
 
-workers_on() { tail -qn 1 "$effects"/load-*.log | grep -cE " ($1) started" || true; } # PATTERN OF SERVERS
-has_workers() { [ "$(workers_on "$1")" -ge "$2" ]; } # PATTERN OF SERVERS, COUNT
+count_load_workers() { tail -qn 1 "$effects"/load-*.log | grep -cE " ($1) started" || true; } # PATTERN OF SERVERS
+has_workers() { [ "$(count_load_workers "$1")" -ge "$2" ]; } # PATTERN OF SERVERS, COUNT
 
 cut_power_of_many_workers() {
   local began starts
