@@ -27,9 +27,11 @@ cut_off() { # SERVER
 }
 
 kill_up() { # SERVER
+  local restarts
   say "fault: up is killed on $1"
+  restarts=$(shell "$1" 'systemctl show -P NRestarts highlander-up')
   shell "$1" 'systemctl kill --kill-whom=main --signal=KILL highlander-up'
-  await "systemd has restarted it" shell "$1" '[ "$(systemctl show -P NRestarts highlander-up)" != 0 ] && systemctl is-active highlander-up'
+  await "systemd has restarted it" shell "$1" "[ \$(systemctl show -P NRestarts highlander-up) != $restarts ] && systemctl is-active highlander-up"
   await "$1 is back" is_whole "$1"
 }
 
@@ -134,6 +136,7 @@ kill_during_cut() { # gate|up
 
 inject_disasters() {
   local part
+  for _ in {1..10}; do undisturbed kill_up "$(holder)"; done
   undisturbed promote_lagging_standby
   for part in gate up; do kill_during_cut $part; done
   lose_all_power
