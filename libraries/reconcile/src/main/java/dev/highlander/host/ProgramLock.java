@@ -1,4 +1,5 @@
 package dev.highlander.host;
+import java.nio.file.Path;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param work names what a process does only once; empty for one that always runs, and for a job
  */
 public record ProgramLock(String name, Duration leaseDuration, Duration outageTolerance, String work) {
+    /** The directory of the servers' grants and fuses. It is in memory, and only root can create it. */
+    public static final Path LEASES = Path.of("/run/highlander-leases");
+
     static final String VARIABLE = "HIGHLANDER_HOST_LOCK";
     private static final String JOB_UID = "batch.kubernetes.io/controller-uid";
     private static final Pattern FORMAT = Pattern.compile("([a-z0-9.-]+),([0-9]{4,9}),([0-9]{1,9}),(.*)");

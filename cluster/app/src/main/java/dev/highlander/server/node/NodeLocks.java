@@ -1,4 +1,5 @@
 package dev.highlander.server.node;
+import static dev.highlander.host.ProgramLock.LEASES;
 
 import static java.util.Objects.requireNonNull;
 
@@ -42,8 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeLocks implements ProgramLocks, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeLocks.class);
-    /** In memory, and only root can create it. */
-    private static final Path LEASES = Path.of("/run/highlander-leases");
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Duration LEASE_POLL = Duration.ofMillis(100);
     private static final Duration LOCK_POLL = Duration.ofMillis(500);

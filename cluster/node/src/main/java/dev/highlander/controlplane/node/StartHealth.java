@@ -1,4 +1,5 @@
 package dev.highlander.controlplane.node;
+import static dev.highlander.host.ProgramLock.LEASES;
 
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;
 import dev.highlander.host.StartProblem;
@@ -23,7 +24,6 @@ final class StartHealth {
     private static final Path CGROUPS = Path.of("/sys/fs/cgroup");
     /** Has the volumes in memory. */
     private static final Path MEMORY = Path.of("/dev/shm");
-    private static final Path LEASES = Path.of("/run/highlander-leases");
 
     private final Path directory;
     private final InstantSource clock;
