@@ -93,13 +93,14 @@ fault_full_disk() {
   free_disk "$2"
 }
 
-# A copy of server two's machine, with its host name and machine id, so that `up` cannot refuse it. It has a data directory of its own.
+# A copy of server two's machine, with its names and its machine id, so that `up` takes it for the same server.
 create_clone() {
   create_server clone
   cp "$work"/two/root/etc/{hostname,hosts,machine-id} "$work/clone/root/etc"
   cp "$work/shared/highlander.deb" "$work/clone/root/root/highlander_test.deb"
   boot_server clone
   shell clone 'dpkg --install highlander_*.deb >/dev/null; ssh 10.0.0.1 tar -C / -c etc/k8-highlander var/lib/highlander-up/pki | tar -C / -x'
+  cp -p "$work"/{two,clone}/root/var/lib/highlander-up/node-name
   power_off clone
 }
 
