@@ -45,7 +45,10 @@ public record ProgramRef(String workload, String run) {
 
     /** What an event carries; empty unless it is about a host program. */
     public static Optional<ProgramRef> carriedBy(Event event) {
-        Map<String, String> annotations = requireNonNullElse(event.getMetadata().getAnnotations(), Map.of());
+        if (event.getMetadata() == null || event.getMetadata().getAnnotations() == null) {
+            return Optional.empty();
+        }
+        Map<String, String> annotations = event.getMetadata().getAnnotations();
         String workload = annotations.getOrDefault(WORKLOAD_ANNOTATION, "");
         return workload.isEmpty()
                 ? Optional.empty()
