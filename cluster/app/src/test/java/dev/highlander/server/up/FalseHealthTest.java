@@ -54,7 +54,7 @@ class FalseHealthTest {
                     metadata: {name: lost, labels: {kubernetes.io/hostname: lost, %s: 'true'}}
                     status:
                       addresses: [{type: InternalIP, address: 127.0.0.1}]
-                      daemonEndpoints: {kubeletEndpoint: {Port: %d}}
+                      daemonEndpoints: {kubeletEndpoint: {Port: %s}}
                       allocatable: {cpu: '1', memory: 1Gi, pods: '10'}
                       conditions: [{type: Ready, status: 'True'}]
                     """.formatted(HostProgram.NODE_LABEL, Ports.next())).create();
