@@ -9,7 +9,6 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.base.api.WorkloadListener;
 import dev.highlander.workloads.base.objects.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Instant;
