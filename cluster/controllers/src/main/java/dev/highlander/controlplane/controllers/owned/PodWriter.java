@@ -198,9 +198,7 @@ public final class PodWriter {
             throw e;
         }
         expectations.deleted(NamespacedName.of(owner), pod);
-        if (!HostProgram.isRun(pod.getSpec())) {
-            events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
-        }
+        events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
     }
 
     /** Deletes pods concurrently. */
