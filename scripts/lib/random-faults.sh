@@ -277,7 +277,11 @@ test_at_random() {
   mkfifo -m 666 "$effects/silence"
   for name in "${random_workers[@]}" "${random_jobs[@]}"; do install -m 666 /dev/null "$effects/$name.lock"; done
   create_clone
-  [ -z "$from_previous" ] || for name in one two; do upgrade_server $name; done
+  if [ -n "$from_previous" ]; then
+    for name in one two; do upgrade_server $name; done
+    # The previous release does not sync the files of its first start, and cannot start again once a power cut has emptied them.
+    sync --file-system "$(disk_of three)"
+  fi
   mixed=$EPOCHREALTIME
   note_programs
   deploy_everywhere
