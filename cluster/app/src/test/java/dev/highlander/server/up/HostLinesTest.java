@@ -47,7 +47,7 @@ class HostLinesTest {
             assertThat(world.said()).doesNotContain("Job ", "Pod default", "BackoffLimitExceeded", "FailedScheduling")
                     .doesNotContainPattern("pod (crashing|bad-job|was deleted)");
             assertThat(world.cli("events").out()).contains("created the job", "cronjob default/slow-job")
-                    .doesNotContain("Job ", "Pod ", "container");
+                    .doesNotContain("Job ", "Pod ", "pod:", "container");
         }
     }
 

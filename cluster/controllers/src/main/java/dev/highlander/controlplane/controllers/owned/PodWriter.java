@@ -1,4 +1,5 @@
 package dev.highlander.controlplane.controllers.owned;
+import dev.highlander.host.ProgramRef;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -198,7 +199,10 @@ public final class PodWriter {
             throw e;
         }
         expectations.deleted(NamespacedName.of(owner), pod);
-        events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
+        // The history of a host program has the end of its run.
+        if (ProgramRef.of(owner).isEmpty()) {
+            events.normal(owner, "SuccessfulDelete", wording.done("delete", owner, name));
+        }
     }
 
     /** Deletes pods concurrently. */
