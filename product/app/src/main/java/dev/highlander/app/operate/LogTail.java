@@ -1,6 +1,5 @@
 package dev.highlander.app.operate;
 
-import dev.highlander.app.cli.Printable;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,9 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,32 +21,43 @@ import org.jspecify.annotations.Nullable;
  * times. Several may have the same, and those of standard output and standard error may be slightly out of order.
  */
 final class LogTail {
-    private static final Pattern COLOUR_OR_RETURN = Pattern.compile("\\e\\[[0-9;:]*[mK]|\\r");
     private static final int LONGEST_LINE = 1 << 20;
     private static final int REMEMBERED_CHARACTERS = 1 << 20;
 
-    private final PrintWriter out;
+    private final LinePrinter out;
     private final boolean timestamps;
+    private final Unfinished unfinished;
     private Instant start = Instant.MIN;
     private Instant second = Instant.EPOCH;
     /** The lines of that second that were printed, and how often. */
     private final Map<String, Integer> printed = new HashMap<>();
     private long remembered;
+    
     private LongLine longLine = LongLine.NONE;
+    /** The first part of the line that is being printed, with its timestamp. */
+    private String current = "";
+
+    /** What happens to the text after a log's last line break. */
+    enum Unfinished {
+        PRINTED,
+        /** Until the line or the log ends, so that no other line splits it. A line too long to keep in memory is printed anyway. */
+        HELD_BACK
+    }
 
     /** A long line is read in parts, and what happens to its first part happens to the others. */
     private enum LongLine {
         NONE, PRINTING, SKIPPING
     }
 
-    LogTail(PrintWriter out, boolean timestamps) {
+    LogTail(LinePrinter out, boolean timestamps, Unfinished unfinished) {
         this.out = out;
         this.timestamps = timestamps;
+        this.unfinished = unfinished;
     }
 
     /** Prints a whole log. */
     static void printAll(InputStream log, PrintWriter out) throws IOException {
-        readLines(log, line -> out.print(withColours(line)));
+        readLines(log, line -> out.print(LinePrinter.withColours(line)));
     }
 
     /** Leaves out all lines before this time. Call it before the first reading. */
@@ -81,60 +88,91 @@ final class LogTail {
 
     /** The same, for the lines before some time. */
     void printNew(InputStream log, Instant end) throws IOException {
+        read(log, end, false);
+    }
+
+    /** The same for a log that has ended, whose last line needs no line break. */
+    void printLast(InputStream log, Instant end) throws IOException {
+        read(log, end, true);
+        if (longLine == LongLine.PRINTING) {
+            endLine();
+            out.flush();
+        }
+    }
+
+    private void read(InputStream log, Instant end, boolean hasEnded) throws IOException {
         longLine = LongLine.NONE;
         Instant from = second;
         Map<String, Integer> repeats = new HashMap<>(printed);
         readLines(log, text -> {
-            boolean goesOn = text.length() >= LONGEST_LINE && !text.endsWith("\n");
-            String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
-            String shown = switch (longLine) {
-                case NONE -> takeNew(line, from, end, repeats);
-                case PRINTING -> line;
-                case SKIPPING -> null;
-            };
-            if (shown != null) {
-                out.print(withColours(shown) + (goesOn ? "" : "\n"));
+            boolean ends = text.endsWith("\n");
+            String part = ends ? text.substring(0, text.length() - 1) : text;
+            boolean isUnfinished = !ends && !hasEnded && text.length() < LONGEST_LINE;
+            if (isUnfinished && unfinished == Unfinished.HELD_BACK) {
+                return;
             }
-            longLine = !goesOn ? LongLine.NONE : shown == null ? LongLine.SKIPPING : LongLine.PRINTING;
+            if (longLine == LongLine.NONE) {
+                // The time of an unfinished line moves on with each addition, and may never be before the end.
+                boolean begun = isNew(part, from, isUnfinished ? Instant.MAX : end, repeats)
+                        && beginLine(part, isUnfinished);
+                longLine = begun ? LongLine.PRINTING : LongLine.SKIPPING;
+            } else if (longLine == LongLine.PRINTING) {
+                out.append(part);
+            }
+            if (ends) {
+                if (longLine == LongLine.PRINTING) {
+                    endLine();
+                }
+                longLine = LongLine.NONE;
+            }
         });
-        if (longLine == LongLine.PRINTING) {
-            out.print('\n');
-        }
         out.flush();
     }
 
-    /** Notes a line as printed, and returns what to print of it; null if it is not new. */
-    private @Nullable String takeNew(String line, Instant from, Instant end, Map<String, Integer> repeats) {
-        int space = line.indexOf(' ');
-        Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
-        Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
-        String stamp = line.substring(0, space + 1);
-        if (exact.isPresent() && (exact.get().isBefore(start) || !exact.get().isBefore(end))) {
-            return null;
+    private boolean isNew(String line, Instant from, Instant end, Map<String, Integer> repeats) {
+        Instant time = timeOf(line);
+        if (time != null && (time.isBefore(start) || !time.isBefore(end) || time.isBefore(from))) {
+            return false;
         }
-        if (time.isBefore(from) || takeOne(repeats, line) || takeOne(repeats, stamp)) {
-            return null;
+        return !takeOne(repeats, line) && !takeOne(repeats, stampOf(line));
+    }
+
+    /** Returns false if one unfinished line would interrupt another, which would repeat both at each poll. */
+    private boolean beginLine(String line, boolean isUnfinished) {
+        String stamp = timeOf(line) == null ? "" : stampOf(line);
+        String text = line.substring(stamp.length());
+        if (isUnfinished && out.interrupts(text)) {
+            return false;
         }
-        if (time.isAfter(second)) {
-            second = time;
+        out.begin(timestamps ? stamp : "", text);
+        current = line;
+        return true;
+    }
+
+    private void endLine() {
+        out.end();
+        Instant time = timeOf(current);
+        if (time != null && time.truncatedTo(ChronoUnit.SECONDS).isAfter(second)) {
+            second = time.truncatedTo(ChronoUnit.SECONDS);
             printed.clear();
             remembered = 0;
         }
         // One second can have hundreds of megabytes. The further lines are only counted, by their exact time.
-        remembered += line.length();
-        printed.merge(remembered > REMEMBERED_CHARACTERS ? stamp : line, 1, Integer::sum);
-        return timestamps || exact.isEmpty() ? line : line.substring(space + 1);
+        remembered += current.length();
+        printed.merge(remembered > REMEMBERED_CHARACTERS ? stampOf(current) : current, 1, Integer::sum);
+    }
+
+    /** A line's first word, and the space after it. */
+    private static String stampOf(String line) {
+        return line.substring(0, line.indexOf(' ') + 1);
+    }
+
+    private static @Nullable Instant timeOf(String line) {
+        return Timestamps.parse(stampOf(line).strip()).orElse(null);
     }
 
     private static boolean takeOne(Map<String, Integer> counts, String key) {
         return counts.containsKey(key) && counts.merge(key, -1, Integer::sum) >= 0;
-    }
-
-    /** Keeps colours and progress bars, and escapes whatever else could steer a terminal. */
-    private static String withColours(String text) {
-        String[] parts = COLOUR_OR_RETURN.splitWithDelimiters(text, -1);
-        return IntStream.range(0, parts.length).mapToObj(i -> i % 2 == 0 ? Printable.text(parts[i]) : parts[i])
-                .collect(Collectors.joining());
     }
 
     /** Only a line feed ends a line: the text after a carriage return has no timestamp. */

@@ -6,6 +6,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.resources.schema.Spans;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.time.Instant;
@@ -126,7 +127,7 @@ public final class LogsCommand extends ConsoleCommand {
         List<Source> sources = new ArrayList<>();
         for (WorkloadGroups.Member member : WorkloadGroups.singly(workloads)) {
             PrefixedLines lines = new PrefixedLines(rawOut(), member.name().substring(member.name().indexOf('/') + 1));
-            sources.add(new Source(console, member.name(), member.query(), new PrintWriter(lines)));
+            sources.add(new Source(console, member.name(), member.query(), lines));
         }
         if (follow) {
             follow(sources);
@@ -153,6 +154,9 @@ public final class LogsCommand extends ConsoleCommand {
         while (!rawOut().checkError() && !System.out.checkError()) {
             for (Source source : sources) {
                 source.poll();
+                if (source.isInGroup()) {
+                    source.lines.close(); // ends a very long line, which the next workload must not continue
+                }
             }
             Thread.sleep(PERIOD.plus(PERIOD_FOR_EACH.multipliedBy(sources.size() - 1L)));
         }
@@ -209,6 +213,7 @@ public final class LogsCommand extends ConsoleCommand {
     private final class Source {
         private final ConsoleClient console;
         private final String workload;
+        private final Writer lines;
         private final PrintWriter out;
         /** The query with the options that choose the first line. */
         private final Map<String, String> first;
@@ -219,10 +224,11 @@ public final class LogsCommand extends ConsoleCommand {
         private boolean waiting;
         private String printedSource = "";
 
-        Source(ConsoleClient console, String workload, Map<String, String> chosen, PrintWriter out) {
+        Source(ConsoleClient console, String workload, Map<String, String> chosen, Writer lines) {
             this.console = console;
             this.workload = workload;
-            this.out = out;
+            this.lines = lines;
+            this.out = new PrintWriter(lines);
             Map<String, String> query = new LinkedHashMap<>(chosen);
             put(query, "run", run);
             put(query, "attempt", attempt == null ? null : attempt.toString());
@@ -231,9 +237,15 @@ public final class LogsCommand extends ConsoleCommand {
             first = new LinkedHashMap<>(query);
             put(first, "tail", tail == null ? null : tail.toString());
             putTimes(first);
-            Supplier<LogTail> newTail = () -> new LogTail(out, timestamps);
+            LinePrinter printer = new LinePrinter(out);
+            Supplier<LogTail> newTail = () -> new LogTail(printer, timestamps,
+                    isInGroup() ? LogTail.Unfinished.HELD_BACK : LogTail.Unfinished.PRINTED);
             pods = new PodFollower(console, workload, first, query, newTail.get(), this::printLogSource);
             archive = new ArchiveFollower(console, workload, query, newTail, err());
+        }
+
+        private boolean isInGroup() {
+            return !workload.equals(name);
         }
 
         void print() throws IOException, InterruptedException {
@@ -243,6 +255,7 @@ public final class LogsCommand extends ConsoleCommand {
             ConsoleClient.Response response = console.text("api/logs/" + workload, query);
             printLogSource(response.headers());
             LogTail.printAll(response.body(), out);
+            out.flush();
         }
 
         void poll() throws IOException, InterruptedException {
@@ -257,7 +270,7 @@ public final class LogsCommand extends ConsoleCommand {
                 waiting = false;
             } catch (IOException | UserError | ConsoleException e) {
                 // A deployment may remove one workload of a group.
-                boolean isRemoved = !workload.equals(name) && e instanceof ConsoleException refused
+                boolean isRemoved = isInGroup() && e instanceof ConsoleException refused
                         && refused.code() == 404;
                 if (!isRemoved && !isTransient(e, begun)) {
                     throw e;

@@ -62,7 +62,7 @@ final class PodFollower {
                 }
                 tail.printNew(body, end);
             }
-            pod = time.isPresent() ? writer : pod;
+            pod = time.isPresent() && tail.from().isPresent() ? writer : pod;
         }
         first.remove("tail");
     }
@@ -86,7 +86,7 @@ final class PodFollower {
         request.keySet().removeAll(Set.of("run", "attempt"));
         request.putAll(Map.of("pod", pod, "previous", Boolean.toString(samePod)));
         try {
-            tail.printNew(console.text(path, request).body(), end);
+            tail.printLast(console.text(path, request).body(), end);
         } catch (ConsoleException e) {
             if (e.code() != HttpURLConnection.HTTP_CONFLICT) {
                 throw e;

@@ -6,8 +6,10 @@ import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunResult;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -81,12 +83,18 @@ final class RunFollower {
         if (ended.contains(attempt.id())) {
             return;
         }
-        LogTail tail = tails.computeIfAbsent(attempt.id(), _ -> new LogTail(out, false));
+        LogTail tail = tails.computeIfAbsent(attempt.id(), 
+                _ -> new LogTail(new LinePrinter(out), false, LogTail.Unfinished.HELD_BACK));
         Map<String, String> request = new LinkedHashMap<>(query);
         request.putAll(
                 Map.of("attempt", Integer.toString(number), "timestamps", "true", "sinceTime", tail.from().orElse("")));
         try {
-            tail.printNew(console.text("api/logs/" + workload, request).body());
+            InputStream log = console.text("api/logs/" + workload, request).body();
+            if (attempt.result().hasEnded()) {
+                tail.printLast(log, Instant.MAX);
+            } else {
+                tail.printNew(log);
+            }
         } catch (ConsoleException e) {
             // While the attempt runs, the next poll asks again.
             if (attempt.result().hasEnded()) {

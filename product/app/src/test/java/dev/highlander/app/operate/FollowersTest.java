@@ -117,6 +117,6 @@ class FollowersTest implements ConsoleClient.Connection {
     }
 
     private LogTail newTail() {
-        return new LogTail(new PrintWriter(out), false);
+        return new LogTail(new LinePrinter(new PrintWriter(out)), false, LogTail.Unfinished.PRINTED);
     }
 }

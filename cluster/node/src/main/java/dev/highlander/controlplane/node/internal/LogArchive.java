@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,14 +42,17 @@ public final class LogArchive implements AutoCloseable {
     private final Path root;
     private final InstantSource clock;
     private final Supplier<Set<Path>> running;
+    private final Supplier<Map<Path, byte[]>> unfinishedLines;
     private final RecentLogs recent;
     /** How much may be written before the next sweep is due. */
     private final AtomicLong room = new AtomicLong();
     private final Semaphore full = new Semaphore(0);
     private volatile @Nullable Thread sweeper;
 
-    /** {@code running} supplies the folders of the attempts that may still write. */
-    public LogArchive(Path root, InstantSource clock, Supplier<Set<Path>> running) {
+    /** {@code running} supplies the folders of the attempts that may still write, and {@code unfinishedLines} the output that those do not have yet. */
+    public LogArchive(Path root, InstantSource clock, Supplier<Set<Path>> running,
+            Supplier<Map<Path, byte[]>> unfinishedLines) {
+        this.unfinishedLines = unfinishedLines;
         this.root = root.toAbsolutePath().normalize();
         this.clock = clock;
         this.running = running;
@@ -99,9 +103,20 @@ public final class LogArchive implements AutoCloseable {
                 .toList();
     }
 
-    /** Those of the {@link #attempts} that have written since some time. */
+    /** Those of the {@link #attempts} that have written since some time, or that have an unfinished line. */
     public List<String> attemptsSince(Path workload, Instant since) throws IOException {
-        return recent.writtenSince(workload, since);
+        Set<String> names = new TreeSet<>(recent.writtenSince(workload, since));
+        for (Path attempt : unfinishedLines.get().keySet()) {
+            if (workload.equals(attempt.getParent())) {
+                names.add(String.valueOf(attempt.getFileName()));
+            }
+        }
+        return List.copyOf(names);
+    }
+
+    /** The entries for the text that a running attempt has printed after its last line break. */
+    public byte[] unfinishedLine(Path attempt) {
+        return unfinishedLines.get().getOrDefault(attempt, new byte[0]);
     }
 
     /** The time of the newest output that was deleted from a workload's folder; the epoch if there is none. */

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.logs;
 
+import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
@@ -35,5 +36,12 @@ public final class LineCutter {
             from = length;
         }
         return from;
+    }
+
+    /** Returns the entry for the beginning of a line. */
+    public static byte[] partialEntry(byte[] raw, int from, int to, boolean error, Instant time) {
+        byte[] head = LogEntry.head(time, error, false);
+        return ByteBuffer.allocate(head.length + to - from + 1).put(head).put(raw, from, to - from).put((byte) '\n')
+                .array();
     }
 }

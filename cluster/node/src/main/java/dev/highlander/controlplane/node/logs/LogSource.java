@@ -23,4 +23,9 @@ public interface LogSource {
     default boolean hasArchivedOutput() {
         return false;
     }
+
+    /** Partial entries with the text after the last line break, which the files do not have yet. */
+    default byte[] unfinishedLine() {
+        return new byte[0];
+    }
 }

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * A log as a stream of bytes, with the options of {@code kubectl logs}.
  *
  * <p>A following stream ends when the container has ended and all it wrote was read, or within half a second of
- * {@link #close()}, which any thread may call. Reading is for one thread.
+ * {@link #close()}, which any thread may call. Any other stream ends with the line that the container has not finished
+ * yet, without a line break. Reading is for one thread.
  */
 public final class LogStream extends InputStream {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -157,18 +158,29 @@ public final class LogStream extends InputStream {
             // Check for completion before reading, so that the final output is not missed.
             boolean complete = source.complete();
             boolean hadOutput = source.hasArchivedOutput();
+            byte[] unfinished = source.unfinishedLine();
             if (!advance()) {
                 if (complete || !options.follow()) {
                     ended = true;
                     if (cut || (hadOutput && opened < 0)) {
                         markCut(LogEntry.time(LogFiles.modified(LogFiles.path(source.directory(), file))), 0);
                     }
+                    emitUnfinished(unfinished);
                 } else {
                     seen = await(seen);
                 }
             }
         }
         return true;
+    }
+
+    private void emitUnfinished(byte[] entries) throws IOException {
+        boolean hasLaterFile = LogFiles.numbers(source.directory()).higher(lastFile) != null;
+        if (entries.length > 0 && !hasLaterFile && options.tail().orElse(1) > 0) {
+            pending = entries.clone();
+            pendingLength = entries.length;
+            consumeLines();
+        }
     }
 
     private long await(long seen) throws IOException {
@@ -196,6 +208,8 @@ public final class LogStream extends InputStream {
         }
         offset += read;
         pendingLength += read;
+        readyFrom = 0;
+        readyTo = 0;
         consumeLines();
         return true;
     }
@@ -241,8 +255,6 @@ public final class LogStream extends InputStream {
     }
 
     private void consumeLines() {
-        readyFrom = 0;
-        readyTo = 0;
         int from = 0;
         for (int i = 0; i < pendingLength; i++) {
             if (pending[i] == '\n') {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.controlplane.node.PodLogs;
+import dev.highlander.controlplane.node.logs.LineCutter;
 import dev.highlander.controlplane.node.logs.LogWriter;
 import dev.highlander.controlplane.node.logs.internal.LogArchiveReader;
 import dev.highlander.host.ArchivedLog;
@@ -35,6 +36,7 @@ class LogArchiveTest {
     private final Path directory;
     private final Path root;
     private final Set<Path> running = new HashSet<>();
+    private final Map<Path, byte[]> unfinished = new HashMap<>();
 
     LogArchiveTest(@TempDir Path directory) {
         this.directory = directory;
@@ -51,6 +53,19 @@ class LogArchiveTest {
                 .isEqualTo("day 3\nday 4\n");
         assertThat(read(log, Map.of("segment", "6"))).isEqualTo("day 6\n");
         assertThat(read(log, Map.of("tail", "1"))).isEqualTo("day 7\n");
+    }
+
+    @Test
+    void anUnfinishedLineEndsTheLastSegmentAndCountsAsRecentOutput() throws Exception {
+        Path log = write("backup", 0, 2);
+        unfinished.put(log, LineCutter.partialEntry("waiting".getBytes(UTF_8), 0, 7, false, day(9)));
+
+        assertThat(read(log, Map.of())).isEqualTo("day 0\nday 1\nwaiting");
+        assertThat(read(log, Map.of("segment", "0"))).isEqualTo("day 0\n");
+        assertThat(read(log, Map.of("segment", "1"))).isEqualTo("day 1\nwaiting");
+        assertThat(read(log, Map.of("until", day(5).toString()))).isEqualTo("day 0\nday 1\n");
+        assertThat(request("default", "cronjob:backup", Map.of("since", day(8).toString())))
+                .contains(String.valueOf(log.getFileName()));
     }
 
     @Test
@@ -202,7 +217,7 @@ class LogArchiveTest {
     }
 
     private String request(String namespace, String workload, Map<String, String> query) throws Exception {
-        try (LogArchive archive = new LogArchive(root, InstantSource.fixed(START), Set::of);
+        try (LogArchive archive = new LogArchive(root, InstantSource.fixed(START), Set::of, () -> unfinished);
                 InputStream response = new LogArchiveReader(archive, query).open(namespace, workload)) {
             return new String(response.readAllBytes(), UTF_8);
         }

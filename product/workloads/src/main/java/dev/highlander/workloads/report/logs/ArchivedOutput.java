@@ -30,6 +30,7 @@ public final class ArchivedOutput extends InputStream {
     private InputStream current = InputStream.nullInputStream();
     private LogArchiveClient.@Nullable Entry entry;
     private long linesToSkip;
+    private boolean inLine;
 
     /** {@code options} select the lines of each log. With {@code headings}, a line before each says whose it is. */
     public ArchivedOutput(LogArchiveClient archive, List<LogArchiveClient.Entry> entries, Map<String, String> options,
@@ -70,10 +71,18 @@ public final class ArchivedOutput extends InputStream {
         while (note.available() == 0) {
             try {
                 int count = current.read(target, from, length);
+                if (count > 0) {
+                    inLine = target[from + count - 1] != '\n';
+                }
                 if (count >= 0 || remaining.isEmpty()) {
                     return count;
                 }
-                openNext();
+                if (inLine) {
+                    current.close();
+                    current = new ByteArrayInputStream(new byte[]{'\n'});
+                } else {
+                    openNext();
+                }
             } catch (IOException e) {
                 markFailure(requireNonNull(entry), e);
             }

@@ -59,7 +59,7 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
     private InputStream read(Path attempt) throws IOException {
         LogOptions options = new LogOptions(false, false, "true".equals(query.get("timestamps")), time("since"),
                 number("tail"), OptionalLong.empty());
-        return new LogStream(new Folder(attempt), options, time("until"), number("segment"));
+        return new LogStream(new Folder(attempt, archive), options, time("until"), number("segment"));
     }
 
     private String list(Path workload) throws IOException {
@@ -96,7 +96,12 @@ public record LogArchiveReader(LogArchive archive, Map<String, String> query) {
     }
 
     /** A log as it is now, which is not followed. */
-    private record Folder(Path directory) implements LogSource {
+    private record Folder(Path directory, LogArchive archive) implements LogSource {
+        @Override
+        public byte[] unfinishedLine() {
+            return archive.unfinishedLine(directory);
+        }
+
         @Override
         public boolean complete() {
             return true;

@@ -9,6 +9,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,6 +100,18 @@ final class AttemptWatch implements AutoCloseable {
     /** The log directories of the attempts under watch. */
     Set<Path> logDirectories() {
         return live.values().stream().map(watched -> watched.output().directory()).collect(Collectors.toSet());
+    }
+
+    /** The unfinished lines of the attempts that have one, by their log directories. */
+    Map<Path, byte[]> unfinishedLines() {
+        Map<Path, byte[]> lines = new HashMap<>();
+        for (Watched watched : live.values()) {
+            byte[] line = watched.output().unfinishedLine();
+            if (line.length > 0) {
+                lines.put(watched.output().directory(), line);
+            }
+        }
+        return lines;
     }
 
     List<Long> remaining(PodUid pod) {

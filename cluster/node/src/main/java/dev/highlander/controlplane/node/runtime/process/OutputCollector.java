@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The relay (relay.sh) appends a container's output to two files, whether or not an agent runs. The collector reads
  * new data, timestamps it with the file's modification time, and frees disk space by punching holes. While no agent
  * runs the raw files only grow; the next collector resumes at the cursor.
+ *
+ * <p>The log gets only finished lines, so that the two streams do not mix within one. Readers get the rest from memory.
  */
 final class OutputCollector implements LogSource {
     private static final int CHUNK = 256 * 1024;
@@ -43,6 +45,8 @@ final class OutputCollector implements LogSource {
     private static final Duration RELAY_LAG = Duration.ofMillis(250);
     /** The poll interval, in case a wake-up is missed. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private static final byte[] NO_ENTRY = {};
 
     private final AttemptDirectory directory;
     private final Optional<Path> archiveFolder;
@@ -62,6 +66,8 @@ final class OutputCollector implements LogSource {
     private @Nullable Deferred deferred;
     /** Keeps a late wake-up from recreating the log directory while the pod's is being deleted. */
     private boolean finished;
+    /** Written under {@code lock}. Empty during a turn, which may move that text into the log. */
+    private volatile byte[] unfinishedLine = NO_ENTRY;
 
     /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
     private record Deferred(long errorEnd, long outputEnd) {}
@@ -84,6 +90,11 @@ final class OutputCollector implements LogSource {
     @Override
     public boolean hasArchivedOutput() {
         return archiveFolder.isPresent() && LogWriter.hasCommitted(directory.file("log"));
+    }
+
+    @Override
+    public byte[] unfinishedLine() {
+        return unfinishedLine;
     }
 
     @Override
@@ -243,7 +254,10 @@ final class OutputCollector implements LogSource {
             }
             changed.signalAll(); // followers read partial lines too
             long before = output.offset + error.offset;
+            unfinishedLine = NO_ENTRY;
             takeTurn(writer, last);
+            unfinishedLine = ByteBuffer.allocate(output.unfinished.length + error.unfinished.length)
+                    .put(output.unfinished).put(error.unfinished).array();
             more = output.offset + error.offset > before;
             output.reclaim(writer, needed(false));
             error.reclaim(writer, needed(true));
@@ -332,6 +346,8 @@ final class OutputCollector implements LogSource {
         private long offset;
         private long reclaimed;
         private long seenSize = -1;
+        /** The entry for the text that was read after {@code offset}. */
+        private byte[] unfinished = NO_ENTRY;
 
         RawFile(Path path, boolean error) {
             this.path = path;
@@ -373,7 +389,10 @@ final class OutputCollector implements LogSource {
             int read = open.read(buffer, offset);
             if (read > 0) {
                 boolean whole = last && offset + read >= open.size();
-                offset += LineCutter.cut(chunk, read, whole, error, modified(), log);
+                Instant time = modified();
+                int taken = LineCutter.cut(chunk, read, whole, error, time, log);
+                offset += taken;
+                unfinished = taken == read ? NO_ENTRY : LineCutter.partialEntry(chunk, taken, read, error, time);
             }
         }
 

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -89,7 +90,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.records = new PodRecords(directories);
         this.hostStops = new HostStops(machine, records, clock, this::announce);
         this.supervision = new Supervision(machine, clock, hostStops, this::onSettled);
-        this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs);
+        this.archive = new LogArchive(directory.resolve("logs"), clock, this::openLogs, this::unfinishedLines);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision,
                 archive::grew, host.printer(), this::announce);
         this.programLimits = host.limits();
@@ -400,6 +401,10 @@ public final class ProcessRuntime implements ContainerRuntime {
     public Optional<InputStream> log(Attempt attempt, LogOptions options) throws IOException {
         Optional<LogSource> source = logs(attempt);
         return source.isEmpty() ? Optional.empty() : Optional.of(new LogStream(source.get(), options));
+    }
+
+    private Map<Path, byte[]> unfinishedLines() {
+        return watch.unfinishedLines();
     }
 
     /** The attempt's log files; empty if its directory is gone. */

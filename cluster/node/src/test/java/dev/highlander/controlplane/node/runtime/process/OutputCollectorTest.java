@@ -52,6 +52,23 @@ class OutputCollectorTest {
         assertThat(log(LogOptions.ALL.lastLines(1))).isEqualTo("slow query\n");
     }
 
+    @Test
+    void anUnfinishedLineIsShownAndIsStoredWholeOnceItEnds() throws IOException {
+        append("stdout", "begun\ntaking the lock... ");
+        collector.collect();
+        assertThat(log(LogOptions.ALL)).isEqualTo("begun\ntaking the lock... ");
+        assertThat(log(LogOptions.ALL.lastLines(0))).isEmpty();
+
+        append("stderr", "slow query\n");
+        collector.collect();
+        assertThat(log(LogOptions.ALL)).isEqualTo("begun\nslow query\ntaking the lock... ");
+
+        append("stdout", "done\n");
+        collector.collect();
+        assertThat(log(LogOptions.ALL)).isEqualTo("begun\nslow query\ntaking the lock... done\n");
+        collector.close();
+    }
+
     private void append(String stream, String text) throws IOException {
         Path file = Files.writeString(folder.resolve(stream), text, StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
