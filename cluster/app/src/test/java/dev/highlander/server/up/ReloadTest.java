@@ -41,6 +41,11 @@ class ReloadTest {
             assertThat(reload(world, folder + "/up.d/shop.yaml", 0)).contains("changed cronjob shop/migrate");
             assertThat(world.cli("run", "shop/migrate", "--wait").out()).isEqualTo("second\n");
             assertThat(world.cli("suspend", "shop/migrate", "--wait").out()).contains("has no active run");
+            write("up.d/shop.yaml", JOB.formatted("second").replace("migrate", "upgrade"));
+            assertThat(reload(world, "shop.yaml", 0))
+                    .contains("shop/upgrade does not take over the history and logs of cronjob shop/migrate");
+            write("up.d/shop.yaml", JOB.formatted("third"));
+            assertThat(reload(world, "shop.yaml", 0)).doesNotContain("history");
             assertThat(reload(world, "shpo.yaml", 2)).contains("is none of them");
 
             write("up.d/shop.yaml", "workloads:\n  cronJobs:\n");

@@ -81,6 +81,25 @@ class WaitTest {
         }
     }
 
+    @Test
+    void aKillAfterTheGracePeriodIsReportedUntilAStopNeedsNone() throws Exception {
+        Path program = Files.writeString(folder.resolve("worker"), "trap '' TERM; : > $0.log; sleep 900; exit");
+        try (RunningWorld world = RunningWorld.start(folder, "workloads: {processes: [{name: worker, command: [sh, "
+                + program + "], terminationGracePeriod: 2s}]}")) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("worker.log")));
+            Files.writeString(program, "exec sleep 900");
+
+            assertThat(world.cli("restart", "worker", "--wait")).returns(0, Printed::code).extracting(Printed::err)
+                    .asString().contains("worker: its last program", "was killed");
+            assertThat(world.cli("describe", "worker").out()).contains("its last program");
+            await().until(() -> world.cli("workloads").out().contains("was killed"));
+            assertThat(world.cli("workloads").out()).as("one server").doesNotContain("NODE LOSS");
+
+            assertThat(world.cli("suspend", "worker", "--wait").err()).doesNotContain("killed");
+            await().until(() -> !world.cli("workloads").out().contains("killed"));
+        }
+    }
+
     /** Its account cannot look for a console. */
     private Path kubeconfigOfOneNamespace(KubernetesClient admin) throws IOException {
         admin.resource(new ServiceAccountBuilder().withNewMetadata().withName("team").withNamespace("default")

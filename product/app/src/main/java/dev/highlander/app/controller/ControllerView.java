@@ -66,6 +66,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private volatile Supplier<Optional<String>> peerProblem = Optional::empty;
     private volatile Supplier<Optional<String>> clockProblem = Optional::empty;
     private volatile Optional<ServerControl> servers = Optional.empty();
+    private volatile boolean serverStarting;
     private volatile Optional<String> configMismatch = Optional.empty();
     private volatile Supplier<Optional<String>> filesNotInForce = Optional::empty;
     private volatile Supplier<List<ControllersView.Controller>> standbys = List::of;
@@ -112,6 +113,15 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     void clockProblem(Supplier<Optional<String>> source) {
         clockProblem = source;
+    }
+
+    void serverStarting(boolean starting) {
+        serverStarting = starting;
+    }
+
+    @Override
+    public boolean isServerStarting() {
+        return serverStarting;
     }
 
     void servers(ServerControl control) {

@@ -99,7 +99,7 @@ public final class RunningController implements AutoCloseable {
      * A controller's cluster and lease store.
      *
      * @param client the cluster's client; the caller closes it
-     * @param alone whether its tenant is the only one in the cluster
+     * @param alone whether it runs in {@code up}, so that its tenant is the only one in the cluster
      * @param store the lease store; the caller closes it
      * @param trouble a known problem of the cluster; must not block
      * @param singleServer whether the cluster is one {@code up} with a store of its own
@@ -174,6 +174,7 @@ public final class RunningController implements AutoCloseable {
                 new ShardWatch(place.client(), config.namespace(), clock, () -> changed.get().run()));
         ControllerView view = new ControllerView(config, controller, recent, shards, place.trouble(), clock);
         view.whyNotLead(supply::whyNotLead);
+        view.serverStarting(place.alone());
         ConsoleSettings settings = ConsoleEntrance.settings(config, new StoredSignOuts(place.client(),
                 config.namespace(), config.tenant(), place.singleServer() ? Optional::empty : place.trouble()), clock);
         if (settings.access().isGuarded()) {
@@ -344,6 +345,7 @@ public final class RunningController implements AutoCloseable {
                 }
             }));
         }
+        view.serverStarting(false);
         problems.include(server.problems());
         if (server.sharedStore().isEmpty()) {
             return;

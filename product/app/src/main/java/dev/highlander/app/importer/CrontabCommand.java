@@ -64,9 +64,13 @@ record CrontabCommand(String text, String input) {
     String name() {
         return Stream.of(unquoted().split("&&|[|;]", -1)).map(String::strip)
                 .filter(part -> !PREPARATION.matcher(part).matches())
-                .flatMap(part -> Stream.of(part.split("\\s+", -1))).filter(word -> !NO_NAME.matcher(word).matches())
+                .flatMap(part -> Stream.of(part.split("\\s+", -1))).filter(word -> !isNoName(word))
                 .map(word -> asName(word.substring(word.lastIndexOf('/') + 1)))
-                .filter(name -> !name.isEmpty() && !name.equals("cd")).findFirst().orElse("job");
+                .filter(name -> !name.isEmpty() ).findFirst().orElse("job");
+    }
+
+    static boolean isNoName(String word) {
+        return NO_NAME.matcher(word).matches() || word.equals("cd");
     }
 
     /** A word as a workload's name, without a file's extension; empty if nothing of it can be used. */

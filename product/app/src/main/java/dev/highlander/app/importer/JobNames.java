@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names the jobs of a crontab, because alerts and the console show only names. A job is named after its program. Where
- * several jobs run one program, the first words in which they differ are added, as in {@code manage-clearsessions}.
+ * Names the jobs of a crontab, because alerts and the console show only names. A job is named after its program, and
+ * after the task of a program that can run any, as in {@code manage-clearsessions}. Where several jobs get one name, the
+ * first words in which they differ are added.
  */
 final class JobNames {
     private static final int MAX_ADDED_WORDS = 2;
@@ -26,6 +27,11 @@ final class JobNames {
             "(?<!\\S)(?:\\S*/)?(?:bundle exec|(?:poetry|pipenv|uv) run|sudo -u \\S+|flock(?: -?\\w+){0,4} /\\S+|perl -e 'sleep[^']*')(?=\\s)");
     private static final Pattern DISCARDED_OUTPUT = Pattern.compile("[12&]?>>?\\s*(&[12]|/dev/null)");
 
+    /** Programs whose arguments, or else whose folder, say what the job does. */
+    private static final Set<String> GENERIC = Set.of("artisan", "console", "cron", "curl", "echo", "index", "main",
+            "make", "manage", "rails", "rake", "run", "wget", "wp");
+    private static final Set<String> FILLERS = Set.of("bin", "html", "http", "https", "public", "www");
+
     private JobNames() {}
 
     /** The names by the commands' keys. Jobs that these words do not tell apart get the same name. */
@@ -36,7 +42,7 @@ final class JobNames {
             Matcher inner = INNER_SCRIPT.matcher(command.text());
             String text = LAUNCHER.matcher(inner.find() ? inner.group(2) : command.text()).replaceAll("");
             String program = new CrontabCommand(text, "").name();
-            names.put(key, program);
+            names.put(key, GENERIC.contains(program) ? withTask(program, text) : program);
             words.put(key, wordsFrom(program, text));
         });
         for (int round = 0; round < MAX_ADDED_WORDS; round++) {
@@ -57,15 +63,34 @@ final class JobNames {
         return names;
     }
 
+    /** Adds the first word after the program that tells something, or else the last before it. */
+    private static String withTask(String program, String text) {
+        List<String> words = words(text.split("\\d?>|\\|", 2)[0]);
+        int position = words.indexOf(program);
+        List<String> candidates = new ArrayList<>(words.subList(position + 1, words.size()));
+        candidates.addAll(words.subList(0, Math.max(0, position)).reversed());
+        for (String word : candidates) {
+            if (!FILLERS.contains(word) && !word.equals(program) && !CrontabCommand.isNoName(word)) {
+                return CrontabCommand.asName(program + "-" + word);
+            }
+        }
+        return program;
+    }
+
     /** The words after the program, and then those before it, such as its directory. */
     private static Set<String> wordsFrom(String program, String text) {
+        List<String> words = words(text);
+        Collections.rotate(words, -Math.max(0, words.indexOf(program)));
+        return new LinkedHashSet<>(words);
+    }
+
+    private static List<String> words(String text) {
         List<String> words = new ArrayList<>();
         for (String word : DISCARDED_OUTPUT.matcher(text).replaceAll(" ").split("[\\s/?&=;|'\"]+", -1)) {
             if (!word.matches("-[A-Za-z]+") && !CrontabCommand.asName(word).isEmpty()) {
                 words.add(CrontabCommand.asName(word));
             }
         }
-        Collections.rotate(words, -Math.max(0, words.indexOf(program)));
-        return new LinkedHashSet<>(words);
+        return words;
     }
 }

@@ -3,9 +3,11 @@ package dev.highlander.app.operate;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.UserError;
+import dev.highlander.resources.internal.ParameterValues;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -261,7 +263,7 @@ public abstract class OrderCommand extends ConsoleCommand {
         }
 
         private Map<String, String> assignments() {
-            Map<String, String> query = new LinkedHashMap<>();
+            Map<String, String> assigned = new LinkedHashMap<>();
             for (String assignment : values) {
                 String[] parts = assignment.split("=", 2);
                 if (parts.length < 2 || !Format.VARIABLE.accepts(parts[0])) {
@@ -272,10 +274,17 @@ public abstract class OrderCommand extends ConsoleCommand {
                     throw new UserError("--set " + parts[0] + " has bytes that are invalid in "
                             + System.getProperty("native.encoding") + "; write it in UTF-8");
                 }
-                if (query.put("set." + parts[0], parts[1]) != null) {
+                if (assigned.put(parts[0], parts[1]) != null) {
                     throw new UserError("--set has " + parts[0] + " twice; give each parameter once");
                 }
             }
+            // The server checks them too, but rejects a very long URL before that.
+            String problem = ParameterValues.problem(assigned);
+            if (problem != null) {
+                throw new ConsoleException(HttpURLConnection.HTTP_CONFLICT, "--set: " + problem);
+            }
+            Map<String, String> query = new LinkedHashMap<>();
+            assigned.forEach((name, value) -> query.put("set." + name, value));
             return query;
         }
 

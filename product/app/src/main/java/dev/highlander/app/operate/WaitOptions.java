@@ -36,7 +36,14 @@ final class WaitOptions {
         if (!wait) {
             return;
         }
-        JsonNode rollout = console.get("api/rollout/" + name, query);
+        JsonNode rollout;
+        try {
+            rollout = console.get("api/rollout/" + name, query);
+        } catch (ConsoleException e) {
+            // The role that this query lacks would not do for the order either.
+            throw new ConsoleException(e.code(),
+                    String.valueOf(e.getMessage()).replace("needs the role read", "needs the role operate"));
+        }
         for (JsonNode copy : rollout.path("copies")) {
             beforeOrder(console, order, copy.asText(), Map.of("kind", "process"));
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.highlander.app.cli.Ages;
+import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.OutputOptions;
 import dev.highlander.app.cli.Table;
 import dev.highlander.app.cli.Watch;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
     "Exit code 0, 1 if a controller fails to answer, 2 for a usage error or an unreachable controller."})
 public final class WorkloadsCommand extends ConsoleCommand {
     private static final List<String> HEAD = List.of("NAMESPACE", "NAME", "KIND", "PHASE", "HEALTHY", "RESTARTS",
-            "CHANGED", "NODE LOSS");
+            "CHANGED");
     private static final List<String> WIDE = List.of("HOLDER", "NODE", "STANDBYS", "PROTECTION", "WRITTEN IN",
             "LAST ERROR");
 
@@ -51,6 +52,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
 
     private final InstantSource clock = InstantSource.system();
     private boolean showsSchedules;
+    private boolean showsNodeLoss;
 
     @Override
     Optional<WorkloadSelection> selection() {
@@ -70,6 +72,8 @@ public final class WorkloadsCommand extends ConsoleCommand {
             }
         }
         showsSchedules = workloads.stream().anyMatch(workload -> workload.path("details").has("schedule"));
+        showsNodeLoss = workloads.stream().anyMatch(workload -> workload.at("/details/guarded").asBoolean()
+                || workload.path("details").has("verdict")) || !isSingleServer(console);
         if (!watch) {
             ArrayNode all = JsonNodeFactory.instance.arrayNode().addAll(workloads);
             if (!output.printed(isOneByName(workloads) ? all.get(0) : all, out())) {
@@ -80,6 +84,19 @@ public final class WorkloadsCommand extends ConsoleCommand {
         Changes changes = new Changes(output, out(), head(), this::row, WorkloadsCommand::fullName);
         Watch.everySecond(err(), () -> changes.update(wanted(console), WorkloadsCommand::key));
         return ExitCode.OK;
+    }
+
+    /** Whether the controller runs on the only server, and has only host programs. */
+    private static boolean isSingleServer(ConsoleClient console) throws IOException, InterruptedException {
+        try {
+            JsonNode summary = console.get("api/summary", Map.of());
+            return summary.has("hostOnlyNamespaces") && !summary.has("severalServers");
+        } catch (ConsoleException e) {
+            if (e.code() != 404) {
+                throw e;
+            }
+            return false; // The API server responds instead of a console.
+        }
     }
 
     /** A group is printed as a list, however many it has. */
@@ -154,6 +171,9 @@ public final class WorkloadsCommand extends ConsoleCommand {
 
     private List<String> head() {
         List<String> head = new ArrayList<>(HEAD);
+        if (showsNodeLoss) {
+            head.add("NODE LOSS");
+        }
         if (showsSchedules) {
             head.addAll(List.of("SCHEDULE", "NEXT RUN"));
         }
@@ -167,8 +187,10 @@ public final class WorkloadsCommand extends ConsoleCommand {
                 workload.path("name").asText(), workload.path("type").asText(),
                 workload.has(Changes.DELETED) ? "Deleted" : phase(workload),
                 workload.path("healthy").asBoolean() ? "yes" : "no", workload.path("restarts").asText(),
-                Ages.since(workload.path("lastTransition").asText(), clock.instant()),
-                details.at("/verdict/summary").asText(details.path("guarded").asBoolean() ? "-" : "unguarded")));
+                Ages.since(workload.path("lastTransition").asText(), clock.instant())));
+        if (showsNodeLoss) {
+            cells.add(details.at("/verdict/summary").asText(details.path("guarded").asBoolean() ? "-" : "unguarded"));
+        }
         if (showsSchedules) {
             String next = details.path("nextScheduleTime").asText();
             cells.add(details.path("schedule").asText("-"));

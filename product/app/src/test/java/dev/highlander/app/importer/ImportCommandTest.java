@@ -245,7 +245,10 @@ class ImportCommandTest {
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             cd /app && python3 manage.py clearsessions | cd /app && python3 manage.py send_digest | manage-clearsessions manage-send-digest
             bash -l -c 'cd /a && X=1 bundle exec rake map:new' | bash -lc 'cd /a && bundle exec rake bill' | rake-map-new rake-bill
-            cd /srv/shop && php artisan run >/dev/null | cd /srv/blog && php artisan run | artisan-shop artisan-blog
+            cd /srv/shop && php artisan run >/dev/null | cd /srv/blog && php artisan run | artisan-run-shop artisan-run-blog
+            /app/manage.py clearsessions >>/var/log/a  | php /var/www/shop/cron.php >/tmp/a | manage-clearsessions cron-shop
+            echo "still alive" >>/var/log/alive        | cd /srv/wiki && php cron.php    | echo-still cron-wiki
+            curl -s https://example.org/ping           | cron                            | curl-example cron
             flock -n /run/a sudo -u shop report        | /usr/bin/backup.sh --full       | report backup
             backup                                     | backup --full                   | backup backup-full
             backup                                     | backup                          | backup backup-2

@@ -11,6 +11,9 @@ public record ServerRoutes(StatusSource source) {
     /** Serves one of these routes. */
     public BufferedResponse respond(Route route, String path, QueryParameters query, String author) {
         ServerControl servers = source.servers().orElse(null);
+        if (servers == null && source.isServerStarting()) {
+            return BufferedResponse.error(503, "`highlander up` is still starting; try again in a moment");
+        }
         if (servers == null) {
             return BufferedResponse.error(404, "only a controller in the process of `highlander up` manages servers;"
                     + " for this one's cluster, use `kubectl get nodes` and `kubectl drain`");

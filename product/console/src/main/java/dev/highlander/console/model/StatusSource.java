@@ -91,6 +91,11 @@ public interface StatusSource {
         return Optional.empty();
     }
 
+    /** Whether this controller is part of a {@code highlander up} that cannot provide its {@link #servers} yet. */
+    default boolean isServerStarting() {
+        return false;
+    }
+
     /** If all workloads are host programs, their namespaces. The pages then leave out what concerns only Kubernetes. */
     default Optional<Set<String>> hostOnlyNamespaces() {
         return Optional.empty();

@@ -149,7 +149,7 @@ public final class ControllerContext implements AutoCloseable {
         turns = new CopyTurns(cache, desired, overrides, renderings, records, memory, clock);
         snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
                 predecessors, turns, records, tracker, guards, statuses, clock);
-        WorkloadReports reporter = new WorkloadReports(snapshots, desired, statuses, watchedLeases);
+        WorkloadReports reporter = new WorkloadReports(snapshots, desired, statuses, watchedLeases, cache.kills());
         reports = access == Access.CLUSTER ? reporter::computed : reporter::stored;
         injected = new InjectedWorkloads(newInformers(access, settings), client, settings, desired, overrides, holders,
                 cache.deletions(), changed);

@@ -2,14 +2,18 @@ package dev.highlander.workloads.controller;
 
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.base.runs.PodFacts;
 import dev.highlander.workloads.cron.CronStrategy;
 import dev.highlander.workloads.cron.rules.CronState;
 import dev.highlander.workloads.cron.rules.Run;
+import dev.highlander.workloads.pipeline.desired.FileEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -37,6 +41,23 @@ public final class EditNotes {
         List<WorkloadKey> both = new ArrayList<>(added);
         both.addAll(changed);
         lines.addAll(context.desired.suspensions().describe(both, Set.copyOf(added)));
+        return lines;
+    }
+
+    /** One line for each removed entry whose program an added one has. */
+    public static List<String> ofRenames(List<Workload> removed, List<Workload> added) {
+        Map<String, WorkloadKey> addedByProgram = new HashMap<>();
+        FileEntry.of(added).values().forEach(entry -> addedByProgram.putIfAbsent(entry.program(), entry.key()));
+        List<String> lines = new ArrayList<>();
+        for (FileEntry entry : FileEntry.of(removed).values()) {
+            WorkloadKey successor = addedByProgram.get(entry.program());
+            if (successor != null && !successor.equals(entry.key())) {
+                lines.add(successor + " does not take over the history and logs of " + entry.key()
+                        + (entry.key().kind() == WorkloadKind.CRON_JOB
+                                ? "; `runs` and `logs` still find them by the old name"
+                                : ", which go with the old name"));
+            }
+        }
         return lines;
     }
 

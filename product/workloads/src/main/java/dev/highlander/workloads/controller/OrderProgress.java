@@ -22,6 +22,7 @@ final class OrderProgress {
     private State state = State.Pending;
     private String attempts = "";
     private boolean wasReady;
+    private boolean wasKilled;
     private Duration since = Duration.ZERO;
     private String message = "the controller has not seen the order yet";
     private List<String> output = List.of();
@@ -34,6 +35,7 @@ final class OrderProgress {
 
     /** Takes the rollout at a time since the order, and returns whether the result is final. */
     boolean observe(Rollout rollout, Duration now) {
+        wasKilled |= !rollout.killedPod().isEmpty() && !rollout.killedPod().equals(before.killedPod());
         if (!hasFailed()) {
             advance(rollout, now);
         }
@@ -59,6 +61,11 @@ final class OrderProgress {
 
     String message() {
         return message;
+    }
+
+    /** Whether the old program had to be killed since the order. */
+    boolean wasKilled() {
+        return wasKilled;
     }
 
     /** Why the result is not final. */

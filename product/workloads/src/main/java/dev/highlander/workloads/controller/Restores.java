@@ -89,8 +89,7 @@ final class Restores {
         long highest = objects ? cache.highestEpoch() : 0;
         if (highest > leader.api().epoch() && highest <= HIGHEST_PLAUSIBLE_EPOCH) {
             fence.raiseNow(HolderId.of(scope.controllerId(), "restore"), new Epoch(highest));
-            throw new StaleEpochException("restored objects carry a higher epoch, so tenant '" + scope.tenant()
-                    + "' is fenced at epoch " + highest, true);
+            throw StaleEpochException.afterRestore(scope.tenant(), highest);
         }
         Optional<WorkloadResource> reset = resource.map(leader.api()::resetEpoch);
         reset.ifPresent(cache::written);

@@ -16,13 +16,15 @@ import java.util.List;
  * @param recycled the id of the last attempt if that has exited early with 0 and starts again; otherwise empty
  * @param failures the last failed attempt of each current pod
  * @param lastExit the last failure whose output is saved
+ * @param killedPod the uid of the last pod that was stopped, if its program had to be killed; otherwise empty
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Rollout(boolean suspended, String restartedAt, State state, String message, String attempts,
-        String recycled, List<Failure> failures, RunHistory.Exit lastExit) {
-    /** A controller of 0.10.0 reports no {@code recycled}. */
+        String recycled, List<Failure> failures, RunHistory.Exit lastExit, String killedPod) {
+    /** A controller of 0.10.0 reports neither {@code recycled} nor {@code killedPod}. */
     public Rollout {
         recycled = requireNonNullElse(recycled, "");
+        killedPod = requireNonNullElse(killedPod, "");
     }
 
     /** {@code Ready} can still turn into a failure, and {@code Done} cannot. */

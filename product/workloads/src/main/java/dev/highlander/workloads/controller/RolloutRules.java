@@ -31,8 +31,9 @@ import java.util.stream.Collectors;
  * Derives a workload's {@link Rollout}. A status can be older than the order, so only the objects prove progress. Pure.
  *
  * @param removedCopies the names of the {@link RemovedCopies} of its entry that may still run
+ * @param killedPod as in {@link Rollout}
  */
-public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String> removedCopies) {
+public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String> removedCopies, String killedPod) {
     public Rollout rollout() {
         if (snapshot.rendering().isEmpty() || status.phase() == Phase.Refused) {
             return in(State.Failed, describeStatus());
@@ -109,7 +110,7 @@ public record RolloutRules(Snapshot snapshot, WorkloadStatus status, List<String
     private Rollout in(State state, String message) {
         return new Rollout(isSuspended(), restartedAt(), state, message, attempts() + "@" + status.guard().epoch(),
                 recycled(), currentPods().stream().flatMap(pod -> failure(pod).stream()).toList(),
-                snapshot.history().lastExit());
+                snapshot.history().lastExit(), killedPod);
     }
 
     /** An observer of custom resources lacks the controller's settings, and so cannot compare fingerprints. */

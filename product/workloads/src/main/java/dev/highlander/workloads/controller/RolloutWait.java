@@ -1,5 +1,6 @@
 package dev.highlander.workloads.controller;
 
+import dev.highlander.workloads.pipeline.cache.KilledPrograms;
 import dev.highlander.workloads.pipeline.plan.Turn;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +54,10 @@ public final class RolloutWait {
                     awaited.remove(workload);
                     OrderProgress progress = workload.progress;
                     failed |= progress.hasFailed();
+                    if (progress.wasKilled()) {
+                        err.accept("warning: " + workload.name + ": " + KilledPrograms.NOTE
+                                + "; have it end on its stop signal, or raise `terminationGracePeriod`");
+                    }
                     if (!progress.hasFailed()) {
                         out.accept(workload.name + " " + progress.message());
                     } else if (progress.message().startsWith(Turn.KEEPS_OLD)) {

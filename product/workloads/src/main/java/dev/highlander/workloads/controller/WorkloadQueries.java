@@ -128,7 +128,7 @@ public final class WorkloadQueries {
     public RolloutRules progress(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
         return new RolloutRules(snapshot, context.report(key).status(),
-                new RemovedCopies(context.cache, context.desired).of(snapshot));
+                new RemovedCopies(context.cache, context.desired).of(snapshot), context.cache.kills().podOf(key));
     }
 
     /** Which pods the declared workloads still want, once {@link #synced}. */

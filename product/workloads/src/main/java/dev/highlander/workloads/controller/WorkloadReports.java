@@ -14,6 +14,7 @@ import dev.highlander.workloads.cron.rules.ShownRuns;
 import dev.highlander.workloads.guard.lease.GuardReports;
 import dev.highlander.workloads.guard.lease.GuardSnapshot;
 import dev.highlander.workloads.guard.lease.WatchedLeases;
+import dev.highlander.workloads.pipeline.cache.KilledPrograms;
 import dev.highlander.workloads.pipeline.desired.DesiredStates;
 import dev.highlander.workloads.pipeline.desired.Rendering;
 import dev.highlander.workloads.pipeline.observe.SnapshotReader;
@@ -34,7 +35,7 @@ import java.util.OptionalLong;
 
 /** Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe. */
 public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, StatusCache statuses,
-        WatchedLeases leases) {
+        WatchedLeases leases, KilledPrograms kills) {
     /** For a controller: computes the status by running the pipeline without its apply stage. */
     public WorkloadReport computed(WorkloadKey key) {
         Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
@@ -78,7 +79,7 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
     }
 
     /** What a user should know, although it is no error. */
-    private static String note(Snapshot snapshot, Plan plan) {
+    private String note(Snapshot snapshot, Plan plan) {
         if (plan.reason() == Reason.Moving || plan.reason() == Reason.Ending || plan.reason() == Reason.Finishing) {
             return plan.message();
         }
@@ -88,6 +89,9 @@ public record WorkloadReports(SnapshotReader snapshots, DesiredStates desired, S
         }
         if (plan.gone() && snapshot.resource().isEmpty() && snapshot.record().isPresent()) {
             return "it has left the config file, and only its history is kept";
+        }
+        if (!kills.podOf(snapshot.key()).isEmpty()) {
+            return KilledPrograms.NOTE;
         }
         // Only the newest pod counts, because a cron job keeps those of earlier specs.
         return snapshot.observed().pods().stream()

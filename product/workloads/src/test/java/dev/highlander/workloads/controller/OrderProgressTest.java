@@ -53,12 +53,25 @@ class OrderProgressTest {
         assertThat(resume.hasFailed()).isFalse();
     }
 
+    @Test
+    void onlyAKillSinceTheOrderIsReported() {
+        OrderProgress suspend = new OrderProgress("suspend", stopped("earlier"));
+        assertThat(suspend.observe(stopped("earlier"), Duration.ZERO)).isTrue();
+        assertThat(suspend.wasKilled()).isFalse();
+        assertThat(suspend.observe(stopped("later"), Duration.ZERO)).isTrue();
+        assertThat(suspend.wasKilled()).isTrue();
+    }
+
+    private static Rollout stopped(String killedPod) {
+        return new Rollout(true, "", State.Done, "", "", "", List.of(), RunHistory.EMPTY.lastExit(), killedPod);
+    }
+
     private static Rollout recycled(State state, String attempt) {
-        return new Rollout(false, "", state, "", "", attempt, List.of(), RunHistory.EMPTY.lastExit());
+        return new Rollout(false, "", state, "", "", attempt, List.of(), RunHistory.EMPTY.lastExit(), "");
     }
 
     private static Rollout rollout(String restartedAt, String attempts, Rollout.Failure... failures) {
         return new Rollout(false, restartedAt, State.Ready, "is ready", attempts, "", List.of(failures),
-                new RunHistory.Exit(CRASH.id(), "pod", 3, "", "2027-01-01T00:00:00Z no such table\n"));
+                new RunHistory.Exit(CRASH.id(), "pod", 3, "", "2027-01-01T00:00:00Z no such table\n"), "");
     }
 }

@@ -14,6 +14,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.internal.config.WorkloadFile;
 import dev.highlander.workloads.base.api.ApiErrors;
+import dev.highlander.workloads.controller.EditNotes;
 import dev.highlander.workloads.controller.LocalEnvFiles;
 import dev.highlander.workloads.controller.Rollout;
 import dev.highlander.workloads.controller.RolloutWait;
@@ -180,6 +181,9 @@ public final class ReloadHandler implements ReloadSocket.Handler {
                 workload -> out.add((current.prune() ? "removed " : "unlisted, but not pruned: ") + workload.key()));
         out.addAll(controller.queries().describeEdit(changes.added().stream().map(Workload::key).toList(),
                 changes.changed().stream().map(Workload::key).toList()));
+        if (current.prune()) {
+            out.addAll(EditNotes.ofRenames(changes.removed(), changes.added()));
+        }
         out.add((request.files().isEmpty() ? "all files" : String.join(", ", request.files()))
                 + " in force; since the last reload: " + changes);
 

@@ -102,15 +102,17 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public Log log(Name workload, LogPart part) {
-        try {
-            return refusing(() -> view(workloads.logs().open(key(workload), part(part))));
-        } catch (KubernetesClientException e) {
-            if (e.getCode() < 500) {
-                throw e;
+        return refusing(() -> {
+            try {
+                return view(workloads.logs().open(key(workload), part(part)));
+            } catch (KubernetesClientException e) {
+                if (e.getCode() < 500) {
+                    throw e;
+                }
+                // The API server has responded, but the node that has the log has not.
+                throw new RefusedException("the machine that has the log does not respond: " + ApiErrors.message(e));
             }
-            // The API server has responded, but the node that has the log has not.
-            throw new RefusedException("the machine that has the log does not respond: " + ApiErrors.message(e));
-        }
+        });
     }
 
     @Override
@@ -185,16 +187,19 @@ public final class ControllerOrders implements WorkloadControl {
         return new Log(log.pod(), log.pods(), log.text(), log.role());
     }
 
-    /** Turns a rejection by the cluster into a refusal with the same message. Connection errors propagate. */
+    /** Turns an error response of the cluster into a refusal with the same message. Connection errors propagate. */
     private static <T> T refusing(Supplier<T> asked) {
         try {
             return asked.get();
         } catch (OrderRefusedException e) {
             throw new RefusedException(String.valueOf(e.getMessage()));
         } catch (KubernetesClientException e) {
-            if (e.getCode() >= 400 && e.getCode() < 500) {
-                throw new RefusedException("the API server rejected the request: "
-                        + (e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage()));
+            if (e.getCode() >= 500) {
+                throw new RefusedException("the request failed in the API server: " + ApiErrors.message(e)
+                        + "; before you repeat a command, check whether it took effect");
+            }
+            if (e.getCode() >= 400) {
+                throw new RefusedException("the API server rejected the request: " + ApiErrors.message(e));
             }
             throw e;
         }

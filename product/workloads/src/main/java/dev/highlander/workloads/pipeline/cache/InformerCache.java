@@ -69,6 +69,7 @@ public final class InformerCache {
     private final Informer<WorkloadRecord> records;
     private final WarningEvents warnings;
     private final PodExits exits;
+    private final KilledPrograms kills;
     private final PodDeletions deletions = new PodDeletions();
     private final CompletableFuture<Void> objectsKnown;
 
@@ -86,7 +87,9 @@ public final class InformerCache {
         resourceWrites = new PendingWrites(this, memory);
         CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
         exits = new PodExits(settings.identity().tenant(), pod -> jobsKnown.isDone() && !hasJob(pod));
+        kills = new KilledPrograms(settings.identity().tenant(), memory);
         Informers.Source<Pod> podSource = informers.watch(client, Pod.class)
+                .handler(kills)
                 .handler(deletions.before(exits))
                 .handler(deletions.before(history));
         pods = follow(podSource, changed);
@@ -186,6 +189,10 @@ public final class InformerCache {
 
     public PodExits exits() {
         return exits;
+    }
+
+    public KilledPrograms kills() {
+        return kills;
     }
 
     public PodDeletions deletions() {

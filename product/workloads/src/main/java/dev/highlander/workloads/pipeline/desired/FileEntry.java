@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * An entry of the config file, as far as its suspension depends on it.
+ * An entry of the config file, as far as it is recognised after an edit.
  *
  * @param key has the entry's name, which is that of no workload if it has copies
  * @param copies 0 if it does not have that field
  * @param program a digest of its command or script, directory, user and variables
  */
-record FileEntry(WorkloadKey key, int copies, String program) {
+public record FileEntry(WorkloadKey key, int copies, String program) {
     /** The entries that these workloads come from, by their keys. */
-    static Map<WorkloadKey, FileEntry> of(Collection<Workload> workloads) {
+    public static Map<WorkloadKey, FileEntry> of(Collection<Workload> workloads) {
         Map<WorkloadKey, FileEntry> entries = new TreeMap<>();
         for (Workload workload : workloads) {
             WorkloadKey key = keyOf(workload);
