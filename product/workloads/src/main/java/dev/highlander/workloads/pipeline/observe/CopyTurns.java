@@ -15,6 +15,7 @@ import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.plan.TurnRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class CopyTurns {
     /** By the key of a set's first copy. */
     private final Map<WorkloadKey, Decision> decisions;
 
-    private record Decision(TurnRules rules, Map<String, Turn> held) {}
+    private record Decision(TurnRules rules, Map<String, Turn> held, Optional<Instant> nextChange) {}
 
     private record Known(Rendering rendering, List<Object> inputs, CopyState state) {}
 
@@ -88,7 +89,9 @@ public final class CopyTurns {
         if (set == null || set.copies().stream().noneMatch(copy -> waiting.containsKey(copy.key()))) {
             return new Due(List.of(), Optional.empty());
         }
-        Decision decision = desired.readTogether(() -> decideUnlessHeld(set, key));
+        Instant now = clock.instant();
+        // Most reconciliations change nothing that the rules read, and each change of a copy brings one.
+        Decision decision = desired.readTogether(() -> recentDecision(set, key).orElseGet(() -> decide(set)));
         List<WorkloadKey> due = new ArrayList<>();
         for (Workload copy : set.copies()) {
             if (!decision.held.containsKey(copy.key().name()) && !copy.key().equals(key)
@@ -96,21 +99,30 @@ public final class CopyTurns {
                 due.add(copy.key());
             }
         }
-        return new Due(due, decision.rules.nextChange().map(time -> Duration.between(decision.rules.now(), time)));
+        return new Due(due, decision.nextChange.map(time -> Duration.between(now, time)));
     }
 
     /** A recent decision will do for a copy that it holds and that has not changed. Only a fresh one lets a copy go, or fails a wait. */
     private Decision decideUnlessHeld(CopySet set, WorkloadKey key) {
-        Decision last = decisions.get(set.copies().getFirst().key());
+        Decision last = recentDecision(set, key).orElse(null);
         Turn turn = last == null ? null : last.held.get(key.name());
-        if (last == null || turn == null || turn.failed()) {
-            return decide(set);
+        return last == null || turn == null || turn.failed() ? decide(set) : last;
+    }
+
+    /** Empty if the set or this copy has changed since the last decision, or if the passing of time may have. */
+    private Optional<Decision> recentDecision(CopySet set, WorkloadKey key) {
+        Decision last = decisions.get(set.copies().getFirst().key());
+        if (last == null) {
+            return Optional.empty();
         }
-        boolean isRecent = Duration.between(last.rules.now(), clock.instant()).abs().compareTo(REUSE) < 0;
-        boolean isSame = turn.mark().equals(TurnRules.mark(set.copies().size(), set.digest()))
-                && last.rules.maxUnavailable().equals(set.maxUnavailable())
-                && stateOf(key).filter(last.rules.copies()::contains).isPresent();
-        return isRecent && isSame ? last : decide(set);
+        TurnRules rules = last.rules;
+        Instant now = clock.instant();
+        boolean isRecent = Duration.between(rules.now(), now).abs().compareTo(REUSE) < 0
+                && last.nextChange.map(now::isBefore).orElse(true);
+        boolean isSame = rules.copies().size() == set.copies().size() && rules.digest().equals(set.digest())
+                && rules.maxUnavailable().equals(set.maxUnavailable())
+                && stateOf(key).filter(rules.copies()::contains).isPresent();
+        return isRecent && isSame ? Optional.of(last) : Optional.empty();
     }
 
     private Decision decide(CopySet set) {
@@ -119,7 +131,7 @@ public final class CopyTurns {
             stateOf(copy.key()).ifPresent(states::add);
         }
         TurnRules rules = new TurnRules(states, set.maxUnavailable(), set.digest(), clock.instant());
-        Decision decision = new Decision(rules, rules.waiting());
+        Decision decision = new Decision(rules, rules.waiting(), rules.nextChange());
         decisions.put(set.copies().getFirst().key(), decision);
         return decision;
     }

@@ -80,8 +80,9 @@ public record TurnRules(List<CopyState> copies, Optional<String> maxUnavailable,
     }
 
     private boolean isOrderedAlone(CopyState copy) {
-        List<CopyState> ordered = copies.stream().filter(any -> !any.restartedAt().isBefore(copy.createdAt())).toList();
-        return ordered.equals(List.of(copy)) && !now.isBefore(copy.restartedAt().plus(ORDER_SPREAD));
+        Instant created = copy.createdAt();
+        return !copy.restartedAt().isBefore(created) && !now.isBefore(copy.restartedAt().plus(ORDER_SPREAD))
+                && copies.stream().allMatch(any -> any.equals(copy) || any.restartedAt().isBefore(created));
     }
 
     private Turn waitFor(CopyState awaited) {
