@@ -90,6 +90,17 @@ class TeamTest {
     }
 
     @Test
+    void anOrderWithWaitNamesTheRoleOfTheOrder() {
+        assertThat(as("ci", "restart", "shop/migrate", "--wait").err()).contains("needs the role operate; yours is run");
+    }
+
+    @Test
+    void aParameterThatIsTooLongForAUrlGetsTheLimit() {
+        assertThat(as("ci", "run", "migrate", "--set", "TO=" + "x".repeat(70_000))).returns(1, Printed::code)
+                .extracting(Printed::err).asString().contains("1024 is the limit");
+    }
+
+    @Test
     void noPodRunOrLogIdLeadsToTheOutputOfAnotherWorkload() throws Exception {
         assertThat(as("ops", "run", "blog/migrate", "--wait").out()).isEqualTo("private\n");
         for (String other : List.of("blog/migrate?kind=cronjob", "shop/migrate?kind=process")) {

@@ -93,6 +93,10 @@ public final class Binder {
 
     /** Creates the error for an unknown name, suggesting the closest known one. */
     public static Problem unknownName(Location at, String path, String name, List<String> known) {
+        if (name.indexOf('\u00A0') >= 0) {
+            return Problem.missing(at, path, "unknown field")
+                    .hinting(Optional.of("its name has a no-break space; replace each by an ordinary space"));
+        }
         Optional<String> hint = synonymHint(name, known).or(() -> NearestName.hint(name, known));
         String expected = hint.isPresent()
                 ? "unknown field"

@@ -190,6 +190,12 @@ class ConfigReaderTest {
     }
 
     @Test
+    void anIndentationOfNoBreakSpacesIsNamed() {
+        assertThat(refused("workloads:\n\u00A0\u00A0processes: []\n"))
+                .anyMatch(line -> line.contains("no-break space"));
+    }
+
+    @Test
     void rulesAcrossFieldsAreChecked() {
         assertThat(refused("""
                 workloads:

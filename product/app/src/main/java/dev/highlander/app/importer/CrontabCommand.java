@@ -66,7 +66,7 @@ record CrontabCommand(String text, String input) {
                 .filter(part -> !PREPARATION.matcher(part).matches())
                 .flatMap(part -> Stream.of(part.split("\\s+", -1))).filter(word -> !isNoName(word))
                 .map(word -> asName(word.substring(word.lastIndexOf('/') + 1)))
-                .filter(name -> !name.isEmpty() ).findFirst().orElse("job");
+                .filter(name -> !name.isEmpty()).findFirst().orElse("job");
     }
 
     static boolean isNoName(String word) {

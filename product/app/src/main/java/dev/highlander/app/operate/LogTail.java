@@ -32,7 +32,7 @@ final class LogTail {
     /** The lines of that second that were printed, and how often. */
     private final Map<String, Integer> printed = new HashMap<>();
     private long remembered;
-    
+
     private LongLine longLine = LongLine.NONE;
     /** The first part of the line that is being printed, with its timestamp. */
     private String current = "";

@@ -83,7 +83,7 @@ final class RunFollower {
         if (ended.contains(attempt.id())) {
             return;
         }
-        LogTail tail = tails.computeIfAbsent(attempt.id(), 
+        LogTail tail = tails.computeIfAbsent(attempt.id(),
                 _ -> new LogTail(new LinePrinter(out), false, LogTail.Unfinished.HELD_BACK));
         Map<String, String> request = new LinkedHashMap<>(query);
         request.putAll(

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class LogTailTest {
     private final StringWriter printed = new StringWriter();
-    private final LogTail tail = new LogTail(new LinePrinter(new PrintWriter(printed)), false, LogTail.Unfinished.PRINTED);
+    private final LogTail tail = new LogTail(new LinePrinter(new PrintWriter(printed)), false,
+            LogTail.Unfinished.PRINTED);
 
     @Test
     void eachLineIsPrintedOnceEvenIfTimesAreEqualOrOutOfOrder() throws IOException {
