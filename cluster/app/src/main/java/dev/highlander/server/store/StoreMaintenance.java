@@ -139,6 +139,9 @@ public final class StoreMaintenance {
             }
             out.println("read " + file + ": " + describe(Contents.whole(backup.root())));
             installOlder(backup.root(), site);
+            if (site instanceof StoreSite.Journal) {
+                EpochFile.raiseTo(backup.root(), home);
+            }
         }
     }
 

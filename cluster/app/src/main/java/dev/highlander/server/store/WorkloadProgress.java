@@ -32,7 +32,7 @@ final class WorkloadProgress {
     static final String JOBS = "jobs.batch";
     static final String LEASES = "leases.coordination.k8s.io";
     static final String RECORDS = "workloadrecords." + CustomResources.GROUP;
-    private static final List<String> COLLECTIONS = List.of(LEASES, "configmaps", RECORDS, "cronjobs.batch", JOBS,
+    static final List<String> COLLECTIONS = List.of(LEASES, "configmaps", RECORDS, "cronjobs.batch", JOBS,
             PODS);
     private static final Range HEARTBEATS = Range.namespace(LEASES, "kube-node-lease");
 

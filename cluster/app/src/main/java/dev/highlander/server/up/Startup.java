@@ -15,7 +15,6 @@ import dev.highlander.app.controller.config.WorkloadSupply;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.ServerControl;
 import dev.highlander.controlplane.node.NodeAgent;
-import dev.highlander.ownership.fence.FileFence;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.config.HighlanderConfig;
@@ -32,6 +31,7 @@ import dev.highlander.server.servers.PeerServers;
 import dev.highlander.server.servers.ServerMaintenance;
 import dev.highlander.server.servers.Shortages;
 import dev.highlander.server.store.DataDirectory;
+import dev.highlander.server.store.EpochFile;
 import dev.highlander.workloads.report.notify.ServerProblem;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -169,7 +169,7 @@ final class Startup {
             return Optional.empty();
         }
         return Optional.of(closing.add("ownership", OwnershipStores.inProcess(
-                OwnershipStores.leaderLease(config.tenant()), FileFence.open(directory.resolve("epoch")), time)));
+                OwnershipStores.leaderLease(config.tenant()), EpochFile.open(directory.path()), time)));
     }
 
     private Cluster startCluster() throws IOException, InterruptedException {

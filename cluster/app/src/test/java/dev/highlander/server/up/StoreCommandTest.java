@@ -203,6 +203,27 @@ class StoreCommandTest {
     }
 
     @Test
+    void aRestoreRaisesTheServersEpochToThatOfItsObjectsAndNeverLowersIt() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        signingKey();
+        try (Store store = journal()) {
+            store.commit(Change.create(new Key("configmaps", "default", "marked"),
+                    document("{\"metadata\": {\"annotations\": {\"" + Marks.EPOCH + "\": \"7\"}}}",
+                            Map.of(Marks.TENANT, "default"))))
+                    .join();
+        }
+        succeeds("backup", file);
+        Path epoch = home().resolve("epoch");
+
+        succeeds("restore", file, "--replace");
+        assertThat(Files.readAllLines(epoch)).first().isEqualTo("7");
+
+        Files.writeString(epoch, Files.readString(epoch).replaceFirst("7", "9"));
+        succeeds("restore", file, "--replace");
+        assertThat(Files.readAllLines(epoch)).first().isEqualTo("9");
+    }
+
+    @Test
     void aMigratedJournalIsRefusedEvenAfterItsRemovalUntilObjectsAreBroughtBack() throws IOException {
         String file = folder.resolve("backup.zip").toString();
         signingKey();

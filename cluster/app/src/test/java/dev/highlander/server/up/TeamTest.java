@@ -97,7 +97,8 @@ class TeamTest {
     @Test
     void aParameterThatIsTooLongForAUrlGetsTheLimit() {
         assertThat(as("ci", "run", "migrate", "--set", "TO=" + "x".repeat(70_000))).returns(1, Printed::code)
-                .extracting(Printed::err).asString().contains("1024 is the limit");
+                .extracting(Printed::err).asString().startsWith("highlander: migrate was not started")
+                .contains("1024 is the limit");
     }
 
     @Test

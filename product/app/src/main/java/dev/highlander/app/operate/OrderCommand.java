@@ -216,6 +216,15 @@ public abstract class OrderCommand extends ConsoleCommand {
             return order().equals("run") ? super.selection() : Optional.empty();
         }
 
+        /** The server checks the values too, but rejects a very long URL before that. */
+        @Override
+        void check(ConsoleClient console, String name, Map<String, String> query) {
+            String problem = ParameterValues.problem(assignments());
+            if (problem != null) {
+                throw new ConsoleException(HttpURLConnection.HTTP_CONFLICT, name + " was not started: " + problem);
+            }
+        }
+
         @Override
         int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response)
                 throws IOException, InterruptedException {
@@ -259,7 +268,9 @@ public abstract class OrderCommand extends ConsoleCommand {
             if (time != null || from != null || to != null || force) {
                 throw new UserError("a backfill needs either --for TIME, or both --from TIME and --to TIME");
             }
-            return assignments();
+            Map<String, String> query = new LinkedHashMap<>();
+            assignments().forEach((name, value) -> query.put("set." + name, value));
+            return query;
         }
 
         private Map<String, String> assignments() {
@@ -278,14 +289,7 @@ public abstract class OrderCommand extends ConsoleCommand {
                     throw new UserError("--set has " + parts[0] + " twice; give each parameter once");
                 }
             }
-            // The server checks them too, but rejects a very long URL before that.
-            String problem = ParameterValues.problem(assigned);
-            if (problem != null) {
-                throw new ConsoleException(HttpURLConnection.HTTP_CONFLICT, "--set: " + problem);
-            }
-            Map<String, String> query = new LinkedHashMap<>();
-            assigned.forEach((name, value) -> query.put("set." + name, value));
-            return query;
+            return assigned;
         }
 
         private Map<String, String> range(String first, String last) {

@@ -325,12 +325,7 @@ public final class LeaderTerm implements AutoCloseable {
             return failed(key, e);
         }
         if (superseded.compareAndSet(false, true)) {
-            if (e.isAfterRestore()) {
-                log.info("leads again with a higher epoch after a restore epoch={} cause=\"{}\"", epoch,
-                        e.getMessage());
-            } else {
-                log.warn("superseded by a newer leader epoch={} error=\"{}\"", epoch, e.getMessage());
-            }
+            log.warn("superseded by a newer leader epoch={} error=\"{}\"", epoch, e.getMessage());
             parts.failovers().close();
             context.statuses.leading(false);
             context.listener.superseded(epoch, e.fenced(), String.valueOf(e.getMessage()));

@@ -42,8 +42,6 @@ final class Restores {
     /** How long a workload waits for its record after the last sign of the restore. It may never have had one. */
     private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL = Duration.ofSeconds(1);
-    /** No election gets this far, and a fence near the limit of its 18 digits could not be raised again. */
-    private static final long HIGHEST_PLAUSIBLE_EPOCH = 1_000_000_000_000_000L;
 
     private final LeaderApi leader;
     private final InformerCache cache;
@@ -87,9 +85,10 @@ final class Restores {
             return snapshot;
         }
         long highest = objects ? cache.highestEpoch() : 0;
-        if (highest > leader.api().epoch() && highest <= HIGHEST_PLAUSIBLE_EPOCH) {
+        if (highest > leader.api().epoch() && highest <= Marks.HIGHEST_PLAUSIBLE_EPOCH) {
             fence.raiseNow(HolderId.of(scope.controllerId(), "restore"), new Epoch(highest));
-            throw StaleEpochException.afterRestore(scope.tenant(), highest);
+            throw new StaleEpochException("restored objects carry a higher epoch, so tenant '" + scope.tenant()
+                    + "' is fenced at epoch " + highest, true);
         }
         Optional<WorkloadResource> reset = resource.map(leader.api()::resetEpoch);
         reset.ifPresent(cache::written);

@@ -15,8 +15,6 @@ public final class StaleEpochException extends RuntimeException {
 
     private static final Pattern FENCED_AT = Pattern.compile(" is fenced at epoch ([0-9]{1,18})(?![0-9])");
 
-    private static final String RESTORED = "restored objects carry a higher epoch";
-
     private final boolean tenantWide;
 
     /**
@@ -25,15 +23,6 @@ public final class StaleEpochException extends RuntimeException {
     public StaleEpochException(String message, boolean tenantWide) {
         super(message);
         this.tenantWide = tenantWide;
-    }
-
-    /** The exception with which a leader ends its own term, to continue above the epoch of a backup. */
-    public static StaleEpochException afterRestore(String tenant, long epoch) {
-        return new StaleEpochException(RESTORED + ", so tenant '" + tenant + "' is fenced at epoch " + epoch, true);
-    }
-
-    public boolean isAfterRestore() {
-        return String.valueOf(getMessage()).startsWith(RESTORED);
     }
 
     /** The exception for a rejection by the fencing policies; empty for any other error. */

@@ -34,6 +34,8 @@ public final class Marks {
     public static final String CONTROLLED_SHUTDOWN = "k8-highlander.io/controlled-shutdown";
     /** Annotation: the epoch of the owner that last wrote the object; nobody with a lower one may touch it. */
     public static final String EPOCH = "highlander.plexobject.io/epoch";
+    /** No election gets this far, and a fence near the limit of its 18 digits could not be raised again. */
+    public static final long HIGHEST_PLAUSIBLE_EPOCH = 1_000_000_000_000_000L;
     /** Annotation of Deployments: {@code FIRST-LAST}, generations between which only a new leader's annotations have changed. */
     public static final String SAME_SPEC = "highlander.plexobject.io/same-spec-generations";
     /** Annotation: a digest of what was rendered. */
