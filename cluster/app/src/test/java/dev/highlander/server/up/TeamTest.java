@@ -91,7 +91,8 @@ class TeamTest {
 
     @Test
     void anOrderWithWaitNamesTheRoleOfTheOrder() {
-        assertThat(as("ci", "restart", "shop/migrate", "--wait").err()).contains("needs the role operate; yours is run");
+        assertThat(as("ci", "restart", "shop/migrate", "--wait").err())
+                .contains("needs the role operate; yours is run");
     }
 
     @Test
