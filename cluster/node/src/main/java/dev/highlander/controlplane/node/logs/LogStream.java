@@ -175,8 +175,8 @@ public final class LogStream extends InputStream {
     }
 
     private void emitUnfinished(byte[] entries) throws IOException {
-        boolean hasLaterFile = LogFiles.numbers(source.directory()).higher(lastFile) != null;
-        if (entries.length > 0 && !hasLaterFile && options.tail().orElse(1) > 0) {
+        if (entries.length > 0 && options.tail().orElse(1) > 0
+                && LogFiles.numbers(source.directory()).higher(lastFile) == null) {
             pending = entries.clone();
             pendingLength = entries.length;
             consumeLines();
