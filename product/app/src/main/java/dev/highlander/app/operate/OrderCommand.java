@@ -3,9 +3,11 @@ package dev.highlander.app.operate;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.cli.ConsoleException;
 import dev.highlander.app.cli.UserError;
+import dev.highlander.resources.internal.ParameterValues;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.base.objects.Timestamps;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -214,6 +216,15 @@ public abstract class OrderCommand extends ConsoleCommand {
             return order().equals("run") ? super.selection() : Optional.empty();
         }
 
+        /** The server checks the values too, but rejects a very long URL before that. */
+        @Override
+        void check(ConsoleClient console, String name, Map<String, String> query) {
+            String problem = ParameterValues.problem(assignments());
+            if (problem != null) {
+                throw new ConsoleException(HttpURLConnection.HTTP_CONFLICT, name + " was not started: " + problem);
+            }
+        }
+
         @Override
         int report(ConsoleClient console, String name, Map<String, String> query, JsonNode response)
                 throws IOException, InterruptedException {
@@ -257,11 +268,13 @@ public abstract class OrderCommand extends ConsoleCommand {
             if (time != null || from != null || to != null || force) {
                 throw new UserError("a backfill needs either --for TIME, or both --from TIME and --to TIME");
             }
-            return assignments();
+            Map<String, String> query = new LinkedHashMap<>();
+            assignments().forEach((name, value) -> query.put("set." + name, value));
+            return query;
         }
 
         private Map<String, String> assignments() {
-            Map<String, String> query = new LinkedHashMap<>();
+            Map<String, String> assigned = new LinkedHashMap<>();
             for (String assignment : values) {
                 String[] parts = assignment.split("=", 2);
                 if (parts.length < 2 || !Format.VARIABLE.accepts(parts[0])) {
@@ -272,11 +285,11 @@ public abstract class OrderCommand extends ConsoleCommand {
                     throw new UserError("--set " + parts[0] + " has bytes that are invalid in "
                             + System.getProperty("native.encoding") + "; write it in UTF-8");
                 }
-                if (query.put("set." + parts[0], parts[1]) != null) {
+                if (assigned.put(parts[0], parts[1]) != null) {
                     throw new UserError("--set has " + parts[0] + " twice; give each parameter once");
                 }
             }
-            return query;
+            return assigned;
         }
 
         private Map<String, String> range(String first, String last) {
