@@ -81,7 +81,7 @@
     <google-http-client.version>2.2.1</google-http-client.version>
     <helm.version>0.0.21</helm.version>
     <hikari.version>7.1.0</hikari.version>
-    <httpclient5.version>5.7</httpclient5.version>
+    <httpclient5.version>5.6.6</httpclient5.version>
     <jackson.version>2.23.1</jackson.version>
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
     <japicmp.version>1.1.0</japicmp.version>
@@ -395,7 +395,7 @@
         <artifactId>docker-java-transport-httpclient5</artifactId>
         <version>${docker-java.version}</version>
       </dependency>
-      <!-- The version that docker-java names brings an httpcore5 with CVE-2026-54399 and CVE-2026-54428. -->
+      <!-- The version that docker-java names brings an httpcore5 with CVE-2026-54399 and CVE-2026-54428. Version 5.7 lacks a constructor that docker-java 3.7.1 calls. -->
       <dependency>
         <groupId>org.apache.httpcomponents.client5</groupId>
         <artifactId>httpclient5</artifactId>
