@@ -142,7 +142,7 @@ class EverydayCommandsTest {
         StringWriter seen = new StringWriter();
         Thread watcher = aside(seen, "workloads", "mute", "--watch");
         await().until(() -> seen.toString().contains("Running"));
-        assertThat(run("suspend", "mute").out).isEqualTo("process default/mute is suspended: its pod ends\n");
+        assertThat(run("suspend", "mute").out).isEqualTo("process default/mute is suspended: its program stops\n");
         await().until(() -> json(run("workloads", "mute", "-o", "json")).path("phase")
                 .asText().equals("Suspended"));
         assertThat(run("pods").out).doesNotContain("mute-pod");
@@ -175,7 +175,7 @@ class EverydayCommandsTest {
         await().until(() -> out.toString().lines().count() > 2);
         String old = uid();
         assertThat(run("restart", "beat").out)
-                .isEqualTo("process default/beat is restarting: the next pod is created when this one is gone\n");
+                .isEqualTo("process default/beat is restarting: its program starts again once it has stopped\n");
         await().until(() -> !uid().isEmpty() && !uid().equals(old));
         long before = out.toString().lines().count();
         await().until(() -> out.toString().lines().count() > before + 2);

@@ -114,7 +114,7 @@ final class PauseOrders {
             boolean withTenant = pause.isPresent() && pause.get().tenant();
             String command = withTenant ? "highlander unpause --all" : unpauseCommand(key);
             throw new OrderRefusedException(
-                    key + " is paused, so its pods are not replaced; first run `" + command + "`");
+                    key + " is paused, so it is not restarted; first run `" + command + "`");
         }
     }
 

@@ -75,7 +75,7 @@ public final class WorkloadOrders {
             return key + " was suspended already";
         }
         return key + " is suspended: " + switch (key.kind()) {
-            case PROCESS -> "its pod ends";
+            case PROCESS -> "its program stops";
             case CRON_JOB -> "no more runs start; an active one may finish";
             case SERVICE -> "its pods end, its Service stays";
             case PERSISTENT -> "its pods end, its volumes stay";
@@ -162,7 +162,7 @@ public final class WorkloadOrders {
         }
         return key + " is restarting: " + switch (key.kind()) {
             case PROCESS -> (desiredStates.copySet(key).isPresent() ? "in its turn, " : "")
-                    + "the next pod is created when this one is gone";
+                    + "its program starts again once it has stopped";
             default -> "its pods are replaced as after a change";
         };
     }

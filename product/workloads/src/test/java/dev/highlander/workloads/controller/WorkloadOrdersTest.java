@@ -60,7 +60,8 @@ class WorkloadOrdersTest {
     void aSuspensionSurvivesALeaderChangeAndAnyControllerCanResumeIt() {
         WorkloadController first = lead(1, ENTRY);
         await().until(() -> cluster.processes().size() == 1);
-        assertThat(first.orders().by("ops").suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
+        assertThat(first.orders().by("ops").suspend(KEY))
+                .isEqualTo("process default/p is suspended: its program stops");
         await().until(() -> cluster.keys("pods").isEmpty() && phase(first) == Phase.Suspended);
         assertThat(first.orders().by("support").suspend(KEY)).isEqualTo("process default/p was suspended already");
         first.close();
