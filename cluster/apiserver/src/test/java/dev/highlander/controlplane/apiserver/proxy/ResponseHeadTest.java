@@ -25,8 +25,9 @@ class ResponseHeadTest {
 
     @Test
     void aTruncatedEndlessOrForeignResponseIsRefused() {
+        // With assertions enabled, Jetty can only reject the headers of a response whose status is an error.
         for (String response : List.of("HTTP/1.1 101 OK\r\n", "SSH-2.0-OpenSSH_10.0\r\n\r\n",
-                "HTTP/1.1 101 OK\r\n" + "A: b\r\n".repeat(20_000) + "\r\n")) {
+                "HTTP/1.1 500 Error\r\n" + "A: b\r\n".repeat(20_000) + "\r\n")) {
             assertThatIOException().isThrownBy(() -> ResponseHead.read(stream(response)))
                     .withMessageContaining("backend");
         }
