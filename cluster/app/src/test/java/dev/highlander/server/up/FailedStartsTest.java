@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FailedStartsTest {
     /** A worker and a run, without and with a lease. None may be retried after a failure. */
     private static final List<String> PROGRAMS = List.of("worker", "leased-worker", "run", "leased-run");
+    private static final String GATE = "node/programs/highlander-gate";
     private static final String CGROUPS = "for group in $(find /sys/fs/cgroup -maxdepth 2 -name highlander); do %s; done";
 
     /** The commands run in the data directory. */
@@ -39,10 +40,9 @@ class FailedStartsTest {
             new Step("files", "No space left", "! cat /dev/zero >ballast", "rm ballast"),
             new Step("cgroup", "/sys/fs/cgroup", CGROUPS.formatted("mount -o bind,ro $group $group"),
                     CGROUPS.formatted("umount -l $group")),
-            new Step("fork", "Cannot run program", "mount --bind /dev/null /usr/bin/setsid",
-                    "umount -l /usr/bin/setsid"),
-            new Step("supervisor", "its supervisor failed", "mount --bind /dev/null /usr/bin/ln",
-                    "umount -l /usr/bin/ln"));
+            new Step("fork", "Cannot run program",
+                    "echo '#!/missing' >broken; chmod +x broken; mount --bind broken " + GATE, "umount -l " + GATE),
+            new Step("supervisor", "its supervisor failed", "mount --bind /bin/false " + GATE, "umount -l " + GATE));
 
     private final Path folder;
 
