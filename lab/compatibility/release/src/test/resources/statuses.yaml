@@ -78,6 +78,7 @@ reasons:
     OutdatedGuard: ["its pods have the guard of 0.2.0 or 0.3.0, so the controller leaves it alone", "[replace them](../guard/troubleshooting.md#an-outdated-guard)"]
     Paused: ["a change or a failover waits, because the workload is paused. Also an event", "`highlander unpause`"]
     ProcessesRemain: ["a condition of a run's pod: the command of a host program has exited, and the run waits for its background processes", "`highlander runs NAME` names their PIDs; `highlander stop NAME` ends them"]
+    ShutdownRestarts: ["a condition of a host process's pod, whose message counts its starts after an orderly shutdown of its server; they are not shown as restarts", "nothing"]
     StartClaimed: ["a condition of a pod: its server has [claimed](../controller/runs.md#power-cuts) its start, so it counts as an attempt", "nothing"]
     StartFailing: ["a condition of a pod: its start has failed on a fork or a write of its server, and is [retried](../controller/host-programs.md#when-the-server-cannot-start-it)", "repair what the message names"]
     StartHeld: ["a condition of a pod: its server has just started, and [waits](../controller/host-programs.md#after-a-stop-of-the-server) until the workloads in force are applied", "if that lasts, check with `highlander status` that a controller leads"]
