@@ -144,13 +144,18 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     }
 
     private Plan adopted(PodFacts pod, Phase phase, Snapshot.PodTimers timers) {
+        if (pod.awaitsStartAfterShutdown()) {
+            return Plan.of(Phase.Pending, Reason.Restarting, Action.StopReason.SHUT_DOWN.message());
+        }
         if (pod.finished() && pod.interrupted()) {
+            Action.StopReason reason = pod.wasShutDownWithServer()
+                    ? Action.StopReason.SHUT_DOWN
+                    : Action.StopReason.INTERRUPTED;
             // A node that has rejected the pod is not asked again at once.
             return stopAfter((pod.lastRun().isPresent() ? Duration.ZERO : REJECTED_DELAY).minus(timers.finishedFor()),
                     Plan.of(Phase.Replacing, Reason.Interrupted,
                             "its " + noun() + " was evicted, preempted or shut down, or has lost its lease"),
-                    new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED,
-                            Snapshot.PodTimers.afterInterruption(pod.pod())));
+                    new Action.Stop(pod.pod(), reason, Snapshot.PodTimers.afterInterruption(pod.pod())));
         }
         if (pod.finished() && (!pod.completed() || spec.restartPolicy() == RestartPolicy.Always)) {
             return failed(pod, timers.finishedFor());

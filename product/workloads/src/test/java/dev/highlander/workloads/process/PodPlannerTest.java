@@ -1,4 +1,8 @@
 package dev.highlander.workloads.process;
+import dev.highlander.host.HostProgram;
+import dev.highlander.host.ContainerWait;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,6 +75,24 @@ class PodPlannerTest {
         Plan plan = wanted(3).plan(failed);
         assertThat(plan.actions()).containsExactly(new Action.Adopt(failed, "f1"));
         assertThat(plan.phase()).contains(Phase.BackingOff);
+    }
+
+    @Test
+    void aProgramThatWasShutDownWithItsServerIsNotBackingOff() {
+        Pod exited = ended("Running", 143, Duration.ofSeconds(1)).editSpec().withRestartPolicy("Always")
+                .addToNodeSelector(HostProgram.NODE_LABEL, "true").endSpec().build();
+        ContainerStatus main = exited.getStatus().getContainerStatuses().getFirst();
+        assertThat(wanted(3).plan(exited).phase()).contains(Phase.BackingOff);
+
+        main.getState().getTerminated().setReason(HostProgram.SHUT_DOWN);
+        assertReports(wanted(3).plan(exited), Phase.Pending, "Restarting");
+
+        main.setLastState(main.getState());
+        main.setState(new ContainerStateBuilder().withNewWaiting("", ContainerWait.CREATING).build());
+        assertReports(wanted(3).plan(exited), Phase.Pending, "Restarting");
+
+        main.getState().getWaiting().setReason("CreateContainerConfigError");
+        assertReports(wanted(3).plan(exited), Phase.BackingOff, "CreateContainerConfigError");
     }
 
     @Test

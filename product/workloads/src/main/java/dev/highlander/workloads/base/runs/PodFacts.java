@@ -72,9 +72,12 @@ public record PodFacts(Pod pod) {
 
     /** Whether it is a host program that an orderly shutdown of its server has ended. */
     public boolean wasShutDownWithServer() {
-        Optional<ContainerStateTerminated> exit = exit();
-        return HostProgram.isIn(pod.getSpec()) && exit.isPresent()
-                && HostProgram.SHUT_DOWN.equals(exit.get().getReason());
+        return isShutdown(exit());
+    }
+
+    /** Whether such a program only waits for its server to start it again in this pod. */
+    public boolean awaitsStartAfterShutdown() {
+        return !running() && !finished() && !mainWait().isProblem() && isShutdown(lastEnd());
     }
 
     /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */
@@ -225,6 +228,11 @@ public record PodFacts(Pod pod) {
 
     private String restartPolicy() {
         return pod.getSpec() == null ? "" : Objects.requireNonNullElse(pod.getSpec().getRestartPolicy(), "");
+    }
+
+    private boolean isShutdown(Optional<ContainerStateTerminated> exit) {
+        return HostProgram.isIn(pod.getSpec()) && exit.isPresent()
+                && HostProgram.SHUT_DOWN.equals(exit.get().getReason());
     }
 
     private static boolean isZero(ContainerStateTerminated exit) {

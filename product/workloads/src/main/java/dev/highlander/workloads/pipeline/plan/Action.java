@@ -65,6 +65,7 @@ public sealed interface Action {
         COMPLETED("its main container has completed and a sidecar runs on"),
         CANNOT_START("its program cannot run there, so another server is tried"),
         REBOOTED("its server has rebooted, so it starts again"),
+        SHUT_DOWN("its server shut down, so it starts again"),
         SUSPENDED("it is suspended"),
         UNWANTED("it is no longer desired");
 

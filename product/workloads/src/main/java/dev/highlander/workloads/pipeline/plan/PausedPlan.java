@@ -35,7 +35,7 @@ final class PausedPlan {
             case Action.Stop stop -> switch (stop.reason()) {
                 case CHANGED, CONFIG_CHANGED -> true;
                 case UNWANTED -> !(stop.object() instanceof Pod pod && new PodFacts(pod).finished());
-                case FAILED, INTERRUPTED, COMPLETED, CANNOT_START, REBOOTED, SUSPENDED -> false;
+                case FAILED, INTERRUPTED, COMPLETED, CANNOT_START, REBOOTED, SHUT_DOWN, SUSPENDED -> false;
             };
             case Action.Create _,Action.Adopt _,Action.Fence _,Action.Retire _,Action.Orphan _,Action.RecordCopies _,Action.RemoveLegacyFinalizer _ ->
                 false;
