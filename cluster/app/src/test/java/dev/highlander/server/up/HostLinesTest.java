@@ -38,7 +38,8 @@ class HostLinesTest {
             awaitLine(world, "Stopping +cronjob default/slow-job +run slow-job-\\w{5}: stopping the program");
 
             await().until(() -> world.cli("run", "far-job").code() == 0);
-            awaitLine(world, "cronjob default/far-job +run far-job-\\w{5}: .*it waits for server far");
+            awaitLine(world,
+                    "cronjob default/far-job +run far-job-\\w{5}: .*it waits for server far, which is unknown");
 
             awaitLine(world, "Started +process default/edited");
             Files.writeString(folder.resolve("config.yaml"), CONFIG.formatted("700"));

@@ -48,7 +48,7 @@ public final class DescribeCommand extends ConsoleCommand {
         if (output.form == OutputOptions.Form.name) {
             out().println(detail.path("namespace").asText() + "/" + detail.path("name").asText());
         } else if (!output.printed(detail, out())) {
-            new Description(out()).print(detail);
+            new Description(out(), detail).print();
         }
         return ExitCode.OK;
     }

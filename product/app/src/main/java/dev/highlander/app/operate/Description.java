@@ -32,12 +32,19 @@ final class Description {
     private static final int POD_EVENTS = 15;
 
     private final PrintWriter out;
+    private final JsonNode detail;
+    /** The users of a host program know processes and servers instead of pods and nodes. */
+    private final boolean hostProgram;
 
-    Description(PrintWriter out) {
+    Description(PrintWriter out, JsonNode detail) {
         this.out = out;
+        this.detail = detail;
+        JsonNode spec = detail.path("spec");
+        hostProgram = (spec.has("command") || spec.has("script")) && spec.path("image").asText().isEmpty()
+                && !detail.path("details").has("injected");
     }
 
-    void print(JsonNode detail) {
+    void print() {
         field("Name", text(detail, "name"));
         field("Namespace", text(detail, "namespace"));
         field("Kind", detail.at("/details/injected/kind").asText(text(detail, "type"))
@@ -93,7 +100,8 @@ final class Description {
         out.println("Spec:");
         OutputOptions.yaml(detail.path("spec")).lines().filter(line -> !line.equals("---"))
                 .forEach(line -> out.println("  " + Printable.line(line)));
-        section("Pods", List.of("NAME", "STATUS", "READY", "ROLE", "RESTARTS", "NODE", "CREATED", "MESSAGE"),
+        section(hostProgram ? "Processes" : "Pods",
+                List.of("NAME", "STATUS", "READY", "ROLE", "RESTARTS", machineColumn(), "CREATED", "MESSAGE"),
                 detail.path("pods"),
                 pod -> List.of(text(pod, "name"), text(pod, "status"), pod.path("ready").asBoolean() ? "yes" : "no",
                         text(pod, "role"), text(pod, "restarts"), text(pod, "node"), time(pod, "createdAt", "-"),
@@ -121,7 +129,7 @@ final class Description {
     }
 
     private void expectedOutage(JsonNode outage) {
-        field("Node loss", text(outage, "summary"));
+        field(hostProgram ? "Server loss" : "Node loss", text(outage, "summary"));
         for (JsonNode part : outage.path("parts")) {
             out.printf("  %-13s%s%n", text(part, "part"),
                     Printable.line(text(part, "time") + ": " + text(part, "cause")));
@@ -151,7 +159,8 @@ final class Description {
 
     private void podEvents(List<JsonNode> oldestFirst, String workload) {
         int older = Math.max(0, oldestFirst.size() - POD_EVENTS);
-        section("Pod events", EventsCommand.HEAD, oldestFirst.subList(older, oldestFirst.size()), EventsCommand::row);
+        section(hostProgram ? "Process events" : "Pod events", EventsCommand.HEAD,
+                oldestFirst.subList(older, oldestFirst.size()), EventsCommand::row);
         if (older > 0) {
             out.println("  " + Printable.line("and " + older + " older; see \"highlander events " + workload + "\""));
         }
@@ -174,11 +183,10 @@ final class Description {
     }
 
     private void lastExit(JsonNode exit) {
-        field("Last exit",
-                (exit.path("exitCode").asInt() < 0 ? "no code" : "code " + text(exit, "exitCode")) + " of pod "
-                        + text(exit, "pod") + " at "
-                        + time(exit, "at", "an unknown time")
-                        + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
+        String code = exit.path("exitCode").asInt() < 0 ? "no code" : "code " + text(exit, "exitCode");
+        field("Last exit", code + (hostProgram ? " of " : " of pod ") + text(exit, "pod") + " at "
+                + time(exit, "at", "an unknown time")
+                + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
         JsonNode log = exit.path("log");
         for (int i = Math.max(0, log.size() - LOG_LINES); i < log.size(); i++) {
             out.println("  | " + Printable.line(COLOURS.matcher(log.path(i).asText()).replaceAll("")));
@@ -216,7 +224,7 @@ final class Description {
     private void timeline(JsonNode timeline) {
         field("Overlaps", text(timeline, "summary")
                 + (timeline.hasNonNull("knownSince") ? " Known since " + time(timeline, "knownSince", "") + "." : ""));
-        section("Timeline", List.of("FROM", "TO", "DURATION", "HOLDER", "NODE", "CLUSTER", "EPOCH", "NOTE"),
+        section("Timeline", List.of("FROM", "TO", "DURATION", "HOLDER", machineColumn(), "CLUSTER", "EPOCH", "NOTE"),
                 reversed(timeline.path("entries")),
                 entry -> List.of(time(entry, "from", "unknown"),
                         time(entry, "to", entry.path("ongoing").asBoolean() ? "now" : "unknown"), duration(entry),
@@ -241,6 +249,10 @@ final class Description {
         return millis % 1000 != 0 && millis < 120_000
                 ? String.format(Locale.ROOT, "%.3fs", millis / 1e3)
                 : Ages.since(text(entry, "from"), to);
+    }
+
+    private String machineColumn() {
+        return hostProgram ? "SERVER" : "NODE";
     }
 
     private void field(String name, String value) {

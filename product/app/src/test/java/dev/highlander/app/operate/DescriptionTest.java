@@ -29,7 +29,7 @@ class DescriptionTest {
                                 Stream.of(event("k8-highlander", "Failover", 1))).toList(),
                         200)));
         StringWriter out = new StringWriter();
-        new Description(new PrintWriter(out, true)).print(detail);
+        new Description(new PrintWriter(out, true), detail).print();
 
         assertThat(out.toString().lines().filter(line -> line.contains("Pulled"))).hasSize(15);
         assertThat(out.toString()).contains("and 185 older; see \"highlander events default/p\"");
@@ -42,9 +42,24 @@ class DescriptionTest {
         ObjectNode detail = JsonNodeFactory.instance.objectNode();
         detail.putObject("spec");
         StringWriter out = new StringWriter();
-        new Description(new PrintWriter(out, true)).print(detail);
+        new Description(new PrintWriter(out, true), detail).print();
 
         assertThat(out.toString()).containsSubsequence("Timeline:", "Spec:", "Pod events:");
+    }
+
+    @Test
+    void aHostProgramHasProcessesAndServers() {
+        ObjectNode detail = JsonNodeFactory.instance.objectNode();
+        detail.putObject("spec").putArray("command").add("sleep");
+        detail.putArray("pods").addObject().put("node", "one");
+        detail.putObject("timeline").putArray("entries").addObject().put("node", "one");
+        detail.putObject("lastExit").put("exitCode", 3);
+        detail.putObject(Description.EXPECTED_OUTAGE);
+        StringWriter out = new StringWriter();
+        new Description(new PrintWriter(out, true), detail).print();
+
+        assertThat(out.toString()).contains("Processes:", "Process events:", "SERVER", "Server loss:")
+                .doesNotContainIgnoringCase("pod").doesNotContainIgnoringCase("node");
     }
 
     @Test
@@ -53,7 +68,7 @@ class DescriptionTest {
         detail.putObject("spec");
         detail.putObject("lastExit").putArray("log").add("\033[31mdisk full\033[0m");
         StringWriter out = new StringWriter();
-        new Description(new PrintWriter(out, true)).print(detail);
+        new Description(new PrintWriter(out, true), detail).print();
 
         assertThat(out.toString().lines()).contains("  | disk full");
     }
@@ -64,7 +79,7 @@ class DescriptionTest {
         detail.putObject("spec");
         detail.putObject("details").put("paused", true).put("pauseMessage", "disk check");
         StringWriter out = new StringWriter();
-        new Description(new PrintWriter(out, true)).print(detail);
+        new Description(new PrintWriter(out, true), detail).print();
 
         assertThat(out.toString()).containsPattern("Paused: +disk check");
     }
@@ -79,7 +94,7 @@ class DescriptionTest {
                         Optional.of(failed.plusSeconds(60)),
                         List.of(new WorkloadDetail.FailedTime(failed, "report-b1", "BackoffLimitExceeded")))));
         StringWriter out = new StringWriter();
-        new Description(new PrintWriter(out, true)).print(detail);
+        new Description(new PrintWriter(out, true), detail).print();
 
         assertThat(out.toString()).contains("1 failed, 1 waiting; next 2027-03-01T02:01:00Z")
                 .containsPattern("2027-03-01T02:00:00Z +report-b1 +BackoffLimitExceeded");

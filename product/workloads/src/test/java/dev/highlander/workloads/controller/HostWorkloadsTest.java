@@ -201,6 +201,16 @@ class HostWorkloadsTest {
     }
 
     @Test
+    void aProgramWithAnUnknownServerSaysSoInPlainWords() {
+        Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "server: two")).withNewStatus().addNewCondition()
+                .withType("PodScheduled").withStatus("False")
+                .withMessage("0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector.")
+                .endCondition().endStatus().build();
+        assertThat(new PodFacts(pod).lastError()).contains("server two, which is unknown").doesNotContain("node",
+                "Pod");
+    }
+
+    @Test
     void aPodThatHasANodeHasNoSchedulingError() {
         Pod pod = new PodBuilder((Pod) render(WorkloadKind.PROCESS, "args: []")).editSpec().withNodeName("one")
                 .endSpec()

@@ -1,4 +1,5 @@
 package dev.highlander.workloads.base.runs;
+import java.util.regex.Pattern;
 
 import dev.highlander.host.ContainerWait;
 import dev.highlander.host.HostProgram;
@@ -23,6 +24,10 @@ import java.util.Optional;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
+    /** The scheduler's message if the pod's selector is the only obstacle. */
+    private static final Pattern NO_NODE_MATCHES = Pattern
+            .compile("0/\\d+ nodes are available: \\d+ node\\(s\\) didn't match Pod's node affinity/selector\\.");
+
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
         return new PodFields(pod).phase();
@@ -295,6 +300,11 @@ public record PodFacts(Pod pod) {
                     ? "it waits for a server, as each that may run it is drained or down"
                     : "it waits for server " + server + ", which is drained, down or unknown")
                     + "; `highlander servers` lists the servers";
+        }
+        boolean noneMatches = NO_NODE_MATCHES.matcher(schedulerMessage).lookingAt();
+        if (server != null && noneMatches) {
+            return "it waits for server " + server
+                    + ", which is unknown or cannot run it; `highlander servers` lists the servers";
         }
         if (server != null) {
             return "it waits for server " + server + "; `highlander servers` lists the servers. " + schedulerMessage;
