@@ -1,5 +1,6 @@
 package dev.highlander.host;
 
+import dev.highlander.tls.FileText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -27,7 +28,7 @@ public final class EnvFileSyntax {
 
     private EnvFileSyntax(String source, String text) {
         this.source = source;
-        this.text = text.replaceFirst("^\uFEFF", "").replace("\r\n", "\n").replace('\r', '\n') + "\n";
+        this.text = FileText.withoutByteOrderMark(text).replace("\r\n", "\n").replace('\r', '\n') + "\n";
     }
 
     /** {@code source} names the file in errors. */

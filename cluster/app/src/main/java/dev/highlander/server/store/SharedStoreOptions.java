@@ -4,6 +4,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.ownership.postgres.PostgresUrl;
 import dev.highlander.server.keys.ClusterKeys;
+import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ public final class SharedStoreOptions {
             if (passwordFile == null) {
                 return builder;
             }
-            builder.password(Files.readString(passwordFile).strip());
+            builder.password(FileText.read(passwordFile).strip());
             // A pipe can be read only once.
             return Files.isRegularFile(passwordFile) ? builder.passwordFile(passwordFile) : builder;
         } catch (IllegalArgumentException e) {

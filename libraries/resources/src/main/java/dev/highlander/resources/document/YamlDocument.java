@@ -130,7 +130,7 @@ public final class YamlDocument {
 
     /**
      * Decodes a file as UTF-8, or as UTF-16 if it starts with that byte order mark, as files from PowerShell do.
-     * Malformed bytes become replacement characters.
+     * Malformed bytes become replacement characters. A mark in UTF-8 stays, because stored digests of files include it.
      */
     public static String text(byte[] file) {
         int mark = file.length < 2 ? 0 : ((file[0] & 0xFF) << 8) | (file[1] & 0xFF);

@@ -8,6 +8,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import dev.highlander.resources.schema.Format;
+import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -268,7 +269,7 @@ public final class ImportCommand implements Callable<Integer> {
             if (bytes.length > MAX_BYTES) {
                 throw new UserError(name(path) + " is larger than 1 MiB; import it in parts");
             }
-            return YamlDocument.text(bytes).replaceFirst("^\uFEFF", "");
+            return FileText.decode(bytes);
         } catch (IOException e) {
             throw new UserError(name(path) + " cannot be read (" + e.getClass().getSimpleName()
                     + "); check its name and permissions");

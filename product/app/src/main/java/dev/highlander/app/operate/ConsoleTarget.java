@@ -5,6 +5,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.app.cli.data.DataDirectories;
 import dev.highlander.app.cli.data.RunningUp;
 import dev.highlander.app.connect.Clusters;
+import dev.highlander.tls.FileText;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -297,7 +298,7 @@ final class ConsoleTarget {
 
     private static String first(Path file) {
         try {
-            return firstToken(Files.readString(file))
+            return firstToken(FileText.read(file))
                     .orElseThrow(() -> new UserError("`" + file + "` has no token"));
         } catch (IOException e) {
             throw new UserError("`" + file + "` cannot be read; expected a file with a token");

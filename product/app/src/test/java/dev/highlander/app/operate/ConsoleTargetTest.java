@@ -57,7 +57,7 @@ class ConsoleTargetTest {
     @Test
     void theTokenComesFromAFileOrVariableAndAPodsTokenGoesOnlyToItsOwnConsole(@TempDir Path folder)
             throws Exception {
-        Path file = Files.writeString(folder.resolve("tokens"), "# new\nfirst\nsecond\n");
+        Path file = Files.writeString(folder.resolve("tokens"), "\uFEFF# new\nfirst\nsecond\n");
         assertThat(resolve("--token-file " + file, "HIGHLANDER_TOKEN=other").token()).isEqualTo("first");
         assertThat(resolve("", "HIGHLANDER_TOKEN=other").token()).isEqualTo("other");
         String own = "HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE=" + file;

@@ -1,9 +1,9 @@
 package dev.highlander.console.access;
 
+import dev.highlander.tls.FileText;
 import dev.highlander.tls.ReloadingFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,8 +100,7 @@ final class CredentialFile {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException("it is larger than the limit of 1 MiB");
             }
-            // Unlike Files.readString, this lets a malformed byte spoil only its own line.
-            return new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+            return FileText.decode(bytes);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
+import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -167,7 +168,7 @@ public final class Manifest {
     }
 
     private static Optional<List<Document>> readJsonStream(String text) {
-        String plain = text.replaceFirst("^\\uFEFF", "");
+        String plain = FileText.withoutByteOrderMark(text);
         if (!plain.stripLeading().startsWith("{")) {
             return Optional.empty();
         }

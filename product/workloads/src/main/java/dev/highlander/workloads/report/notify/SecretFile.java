@@ -1,8 +1,8 @@
 package dev.highlander.workloads.report.notify;
 
+import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -12,13 +12,18 @@ final class SecretFile {
 
     private SecretFile() {}
 
-    /** Up to one byte more than the limit, without a byte order mark. {@code content} says in an error what belongs into the file. */
+    /** {@code content} says in an error what belongs into the file. */
     static String read(Path file, String content) throws IOException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw new IOException("the file " + file + " is missing or unreadable; put " + content + " into it");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return new String(in.readNBytes(MAX_BYTES + 1), StandardCharsets.UTF_8).replaceFirst("^\\uFEFF", "");
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new IOException(
+                        "the file " + file + " must hold only " + content + ", of at most " + MAX_BYTES + " bytes");
+            }
+            return FileText.decode(bytes);
         }
     }
 }
