@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** Quotes text as one word of a POSIX shell. */
 public final class ShellWords {
-    private static final Pattern PLAIN = Pattern.compile("[-A-Za-z0-9_./:@+,]+");
+    private static final Pattern PLAIN = Pattern.compile("[-A-Za-z0-9_./:@%+,]+");
 
     private ShellWords() {}
 

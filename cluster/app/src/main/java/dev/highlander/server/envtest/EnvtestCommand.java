@@ -1,11 +1,9 @@
 package dev.highlander.server.envtest;
 
-import static dev.highlander.guard.gate.GateTools.quote;
-
 import dev.highlander.app.Main;
 import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.node.fleet.Span;
-import dev.highlander.guard.gate.GateTools;
+import dev.highlander.host.ShellWords;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +74,7 @@ public final class EnvtestCommand implements Callable<Integer> {
         write(assets.resolve("etcd"), List.of(JAVA, "-Xmx16m", "-Xint", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-cp",
                 classes, EtcdStandIn.class.getName()));
         linkKubectl(assets.resolve("kubectl"));
-        spec.commandLine().getOut().println("export KUBEBUILDER_ASSETS=" + quote(assets.toString()));
+        spec.commandLine().getOut().println("export KUBEBUILDER_ASSETS=" + ShellWords.quote(assets.toString()));
         return 0;
     }
 
@@ -120,7 +118,7 @@ public final class EnvtestCommand implements Callable<Integer> {
     private static void write(Path file, List<String> command) throws IOException {
         Files.writeString(file, HEADER + "case ${1:-} in -h | --help) echo \"Highlander's stand-in for "
                 + file.getFileName() + "; see highlander envtest --help\"; exit ;; esac\nexec "
-                + command.stream().map(GateTools::quote).collect(Collectors.joining(" ")) + " \"$@\"\n");
+                + command.stream().map(ShellWords::quote).collect(Collectors.joining(" ")) + " \"$@\"\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 

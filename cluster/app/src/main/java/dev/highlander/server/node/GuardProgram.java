@@ -7,9 +7,9 @@ import dev.highlander.controlplane.node.internal.RootPaths;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.guard.agent.PodAgent;
 import dev.highlander.guard.agent.PodLayout;
-import dev.highlander.guard.gate.GateTools;
 import dev.highlander.guard.internal.NativeGate;
 import dev.highlander.guard.internal.rollout.Adoption;
+import dev.highlander.host.ShellWords;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,9 +43,9 @@ final class GuardProgram {
      */
     static void install(Path nodeDirectory, Optional<URI> apiServer) throws IOException {
         String direct = apiServer.map(server -> " KUBERNETES_SERVICE_HOST="
-                + GateTools.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
+                + ShellWords.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
                 + (server.getPort() < 0 ? HTTPS_PORT : server.getPort())).orElse("");
-        String java = GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
+        String java = ShellWords.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
                 + jvmOptions() + " -Dhighlander.guard.root=$root";
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -67,12 +67,12 @@ final class GuardProgram {
                 """.formatted(java, WITH_STORE, classPath(_ -> true), CrossClusterAgent.class.getName(),
                 classPath(entry -> Files.isDirectory(entry)
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
-                PodAgent.class.getName(), direct, GateTools.quote(gate.toString()),
+                PodAgent.class.getName(), direct, ShellWords.quote(gate.toString()),
                 PodLayout.TOOLS.folder().getParent(), Adoption.class.getName(), startupCache());
         String problem = installGate(gate);
         if (problem != null) {
             Files.writeString(folder.resolve(ProcessRuntime.GATE_PROBLEM), problem);
-            script = "#!/bin/sh\necho " + GateTools.quote(problem) + " >&2\nexit 1\n";
+            script = "#!/bin/sh\necho " + ShellWords.quote(problem) + " >&2\nexit 1\n";
         }
         Path next = Files.writeString(folder.resolve("next"), script);
         Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
@@ -114,7 +114,7 @@ final class GuardProgram {
         String home = System.getProperty("highlander.home", "");
         Path cache = Path.of(home, "lib", "guard.aot").toAbsolutePath();
         return !home.isEmpty() && Files.exists(cache)
-                ? GateTools.quote("-XX:AOTCache=" + cache) + " '-Xlog:aot*=off:stderr'"
+                ? ShellWords.quote("-XX:AOTCache=" + cache) + " '-Xlog:aot*=off:stderr'"
                 : "";
     }
 
@@ -123,7 +123,7 @@ final class GuardProgram {
     }
 
     private static String classPath(Predicate<Path> needed) {
-        return GateTools
+        return ShellWords
                 .quote(classPathEntries().filter(needed).map(entry -> entry.toAbsolutePath().toString())
                         .collect(Collectors.joining(File.pathSeparator)));
     }

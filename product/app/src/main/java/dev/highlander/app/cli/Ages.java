@@ -1,5 +1,6 @@
 package dev.highlander.app.cli;
 
+import dev.highlander.console.model.Spans;
 import dev.highlander.cron.internal.TimeZones;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,12 +19,7 @@ public final class Ages {
         if (instant.isEmpty() || instant.equals("null")) {
             return "-";
         }
-        long seconds = Math.max(0, Duration.between(Instant.parse(instant), now).toSeconds());
-        return seconds < 120
-                ? seconds + "s"
-                : seconds < 7200
-                        ? seconds / 60 + "m"
-                        : seconds < 172_800 ? seconds / 3600 + "h" : seconds / 86_400 + "d";
+        return Spans.age(Duration.between(Instant.parse(instant), now));
     }
 
     /** When an instant was, in this machine's time zone. */

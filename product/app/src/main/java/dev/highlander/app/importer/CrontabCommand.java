@@ -1,5 +1,6 @@
 package dev.highlander.app.importer;
 
+import dev.highlander.host.ShellWords;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -81,15 +82,12 @@ record CrontabCommand(String text, String input) {
 
     /** A line for a Bourne shell that gives the command its input, and has {@code shell} run it. */
     String through(String shell) {
-        return (input.isEmpty() ? "" : "printf %s " + quote(input) + " | ") + quote(shell) + " -c " + quote(text);
+        return (input.isEmpty() ? "" : "printf %s " + ShellWords.quote(input) + " | ") + ShellWords.quote(shell)
+                + " -c " + ShellWords.quote(text);
     }
 
     /** The text without what is quoted or escaped. */
     String unquoted() {
         return QUOTED.matcher(text).replaceAll("");
-    }
-
-    private static String quote(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
     }
 }

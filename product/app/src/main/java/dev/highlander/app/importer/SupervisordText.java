@@ -1,5 +1,6 @@
 package dev.highlander.app.importer;
 
+import dev.highlander.host.ShellWords;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +20,6 @@ final class SupervisordText {
     private static final char MARK = '\0';
     private static final Pattern EXPRESSION = Pattern.compile("%(?:%|\\(([^()]{1,200})\\)([-0]?)([0-9]{0,2})([sdi]))");
     private static final Pattern SHELL_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final Pattern PLAIN_WORD = Pattern.compile("[-\\w@%+:,./]+");
     private static final String SPACE = " \t\r\n";
     /** An expression can repeat a long value, and no program can be started with more than this in one word. */
     private static final int MAX_LENGTH = 128 << 10;
@@ -106,7 +106,7 @@ final class SupervisordText {
             if (c == MARK) {
                 int end = command.indexOf(MARK, i);
                 String reference = command.substring(i, end);
-                forShell.append(text.isEmpty() ? "" : quote(text.toString()))
+                forShell.append(text.isEmpty() ? "" : ShellWords.quoteIfNeeded(text.toString()))
                         .append(quote == ' ' ? reference : '"' + reference + '"');
                 text.setLength(0);
                 i = end + 1;
@@ -136,7 +136,7 @@ final class SupervisordText {
 
     private static Word finish(StringBuilder text, StringBuilder forShell) {
         Word word = new Word(text.toString(),
-                forShell + (text.isEmpty() && !forShell.isEmpty() ? "" : quote(text.toString())));
+                forShell + (text.isEmpty() && !forShell.isEmpty() ? "" : ShellWords.quoteIfNeeded(text.toString())));
         text.setLength(0);
         forShell.setLength(0);
         return word;
@@ -219,9 +219,5 @@ final class SupervisordText {
             }
         }
         return word.append('"').toString();
-    }
-
-    private static String quote(String text) {
-        return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

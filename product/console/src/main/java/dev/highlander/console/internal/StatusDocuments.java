@@ -5,6 +5,7 @@ import dev.highlander.console.model.ControllerStatus;
 import dev.highlander.console.model.LeadershipChange;
 import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
+import dev.highlander.console.model.Spans;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadStatusView;

@@ -1,5 +1,6 @@
 package dev.highlander.console.internal;
 
+import dev.highlander.console.model.Spans;
 import dev.highlander.console.model.Timeline;
 import dev.highlander.console.model.Timeline.Entry;
 import dev.highlander.console.model.WorkloadStatusView;

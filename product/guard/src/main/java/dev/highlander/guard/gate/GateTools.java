@@ -25,11 +25,6 @@ public record GateTools(Path folder) {
         link("subreaper");
     }
 
-    /** A word for a shell script. */
-    public static String quote(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
-    }
-
     private void link(String name) throws IOException {
         Files.deleteIfExists(folder.resolve(name));
         Files.createSymbolicLink(folder.resolve(name), program().getFileName());

@@ -29,7 +29,6 @@ import java.util.function.UnaryOperator;
 public record ApiReader(KubernetesClient client) {
     public static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
     private static final String WHOLE_OBJECTS = "application/json";
-    private static final int PAGE = 500;
 
     /** A workload's objects of one type. They must not be changed. */
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
@@ -58,18 +57,17 @@ public record ApiReader(KubernetesClient client) {
             UnaryOperator<T> intern) {
         String selector = Marks.APP + "=" + scope.key().name() + "," + Marks.MANAGED_BY + "=" + Marks.MANAGER;
         String firstPage = new ObjectName(type, scope.key().namespace(), "").collection() + "?labelSelector="
-                + URLEncoder.encode(selector, UTF_8) + "&limit=" + PAGE;
+                + URLEncoder.encode(selector, UTF_8) + "&limit=" + PagedList.PAGE;
         ApiRequests requests = new ApiRequests(client);
         List<T> own = new ArrayList<>();
-        String next = "";
-        do {
-            String page = next.isEmpty() ? firstPage : firstPage + "&continue=" + URLEncoder.encode(next, UTF_8);
-            next = Responses.readPage(requests.get(page, mediaType), type, object -> {
+        PagedList.readPages(token -> {
+            String page = token.isEmpty() ? firstPage : firstPage + "&continue=" + URLEncoder.encode(token, UTF_8);
+            return Responses.readPage(requests.get(page, mediaType), type, object -> {
                 if (scope.owns(object)) {
                     own.add(intern.apply(object));
                 }
             });
-        } while (!next.isEmpty());
+        });
         return own;
     }
 

@@ -6,12 +6,14 @@ import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.client.dsl.Listable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Lists objects that no selector can tell from other people's, with no more memory than a page and the result. */
 public final class PagedList {
-    private static final long PAGE = 500;
+    static final long PAGE = 500;
 
     private PagedList() {}
 
@@ -28,12 +30,19 @@ public final class PagedList {
 
     public static <T extends HasMetadata> void forEach(Listable<? extends KubernetesResourceList<T>> objects,
             Consumer<? super T> action) {
-        String next = null;
-        do {
-            KubernetesResourceList<T> page = objects
-                    .list(new ListOptionsBuilder().withLimit(PAGE).withContinue(next).build());
+        readPages(token -> {
+            KubernetesResourceList<T> page = objects.list(
+                    new ListOptionsBuilder().withLimit(PAGE).withContinue(token.isEmpty() ? null : token).build());
             page.getItems().forEach(action);
-            next = page.getMetadata().getContinue();
-        } while (next != null && !next.isEmpty());
+            return Objects.requireNonNullElse(page.getMetadata().getContinue(), "");
+        });
+    }
+
+    /** @param readPage gets a page's continue token, and returns the next page's; they are empty for the first and after the last */
+    static void readPages(UnaryOperator<String> readPage) {
+        String token = "";
+        do {
+            token = readPage.apply(token);
+        } while (!token.isEmpty());
     }
 }

@@ -1,13 +1,13 @@
-package dev.highlander.console.internal;
+package dev.highlander.console.model;
 
 import java.time.Duration;
 
-/** Formats durations. */
-final class Spans {
+/** Formats durations for the console and its command line. */
+public final class Spans {
     private Spans() {}
 
     /** In Go's notation, in whole seconds: {@code 1h2m3s}. */
-    static String exact(Duration span) {
+    public static String exact(Duration span) {
         long seconds = Math.max(0, span.toSeconds());
         StringBuilder text = new StringBuilder();
         if (seconds >= 3600) {
@@ -20,7 +20,7 @@ final class Spans {
     }
 
     /** In kubectl's notation, in the largest unit that fits: {@code 5m}, {@code 3d}. */
-    static String age(Duration span) {
+    public static String age(Duration span) {
         long seconds = Math.max(0, span.toSeconds());
         if (seconds < 120) {
             return seconds + "s";
