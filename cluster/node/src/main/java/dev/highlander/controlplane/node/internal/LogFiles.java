@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.internal;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -64,46 +64,42 @@ public final class LogFiles {
 
     /** Returns the start of the last {@code lines} lines, or of the log if it has fewer. */
     public static Position tail(Path directory, long lines) throws IOException {
-        long wanted = lines;
         Position start = new Position(0, 0);
+        long missing = lines;
         for (long file : numbers(directory).descendingSet()) {
             try (FileChannel channel = FileChannel.open(path(directory, file), StandardOpenOption.READ)) {
-                long end = channel.size();
-                ByteBuffer block = ByteBuffer.allocate(BLOCK);
-                if (lines == 0) {
-                    return new Position(file, end);
-                }
-                for (long to = end; to > 0;) {
-                    long from = Math.max(0, to - BLOCK);
-                    block.clear().limit((int) (to - from));
-                    readFully(channel, block, from);
-                    for (int i = (int) (to - from) - 1; i >= 0; i--) {
-                        // The newline that ends the last line of the file begins no line.
-                        if (block.get(i) == '\n' && from + i + 1 < end && --wanted == 0) {
-                            return new Position(file, from + i + 1);
-                        }
-                    }
-                    to = from;
-                }
-                start = new Position(file, 0);
-                if (end > 0 && --wanted == 0) {
-                    return start;
-                }
+                Tail tail = tailOf(channel, missing);
+                start = new Position(file, tail.offset());
+                missing -= tail.lines();
             } catch (NoSuchFileException _) {
-                return start; // deleted by a concurrent rotation
+                break; // a rotation has deleted it, and all before it
+            }
+            if (missing == 0) {
+                break;
             }
         }
         return start;
     }
 
-    private static void readFully(FileChannel channel, ByteBuffer block, long from) throws IOException {
-        long at = from;
-        while (block.hasRemaining()) {
-            int read = channel.read(block, at);
-            if (read < 0) {
-                return;
-            }
-            at += read;
+    /** The last {@code wanted} lines of one file, or all if it has fewer. */
+    private static Tail tailOf(FileChannel channel, long wanted) throws IOException {
+        long size = channel.size();
+        if (wanted == 0 || size == 0) {
+            return new Tail(size, 0);
         }
+        long found = 0;
+        // The last byte is left out, because no line begins after it.
+        for (long end = size - 1; end > 0; end -= BLOCK) {
+            long begin = Math.max(0, end - BLOCK);
+            byte[] block = Channels.newInputStream(channel.position(begin)).readNBytes((int) (end - begin));
+            for (int i = block.length - 1; i >= 0; i--) {
+                if (block[i] == '\n' && ++found == wanted) {
+                    return new Tail(begin + i + 1, found);
+                }
+            }
+        }
+        return new Tail(0, found + 1);
     }
+
+    private record Tail(long offset, long lines) {}
 }
