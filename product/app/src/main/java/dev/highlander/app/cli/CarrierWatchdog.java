@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
  * to wait for a jar while it holds the lock of the class. Other virtual threads then wait for that class inside the JVM,
  * where they are pinned. Once they occupy all carriers, the holder of the lock never runs again.
  *
+ * <p>Starting our clients on platform threads would not remove the cause: Jackson, Jetty, Logback, Netty and other
+ * libraries call {@code loadClass} too, on whichever thread first needs a class.
+ *
  * <p>During such a deadlock, logging or loading a class from a jar may block too, so the watchdog's thread does neither.
  */
 final class CarrierWatchdog implements AutoCloseable {

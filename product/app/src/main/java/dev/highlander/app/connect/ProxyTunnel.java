@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects the JDK's HTTP client to one server through an HTTP, HTTPS or SOCKS5 proxy, with or without a password. The JDK itself knows
  * only HTTP proxies, and sends them no password for a tunnel; so it is given this one, on loopback.
+ *
+ * <p>Another of fabric8's transports would not do: version 7.9 has no way to ask one for TLS to the proxy.
  */
 final class ProxyTunnel implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyTunnel.class);

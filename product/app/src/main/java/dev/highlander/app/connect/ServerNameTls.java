@@ -20,6 +20,8 @@ import javax.net.ssl.TrustManager;
 /**
  * TLS that sends a given name by SNI and checks the server's certificate against it, whatever host is dialled. The JDK's HTTP client sets
  * the URL's host on each engine, so the engine itself has to override that.
+ *
+ * <p>fabric8 7.9 ignores a kubeconfig's {@code tls-server-name} on its transports for the JDK and Vert.x.
  */
 final class ServerNameTls extends SSLContextSpi {
     private final SSLContext context;
