@@ -146,14 +146,44 @@ abstract class GateContract {
     void theFirstGateThatSeesTheEndKillsTheProgramOfAGateThatGetsNoTurn() throws Exception {
         HostRig host = new HostRig(rig);
         host.grantForAnHour();
-        Process reaper = host.running("a", "PROCESS", "echo $PPID >gate.pid; echo $$ >main; " + IDLE);
+        Process reaper = host.running("a", "PROCESS",
+                "echo $PPID >gate.pid; echo $$ >main; sleep 1000 & echo $! >child; " + IDLE);
         signal(reaper.pid(), "STOP");
         signal(Long.parseLong(rig.read("gate.pid")), "STOP");
 
         host.grant(HostRig.EPOCH, -1, "run");
         host.start("b", "PROCESS", "true").waitFor();
 
-        eventually().until(() -> rig.hasEnded("main"));
+        eventually().until(() -> rig.hasEnded("main") && rig.hasEnded("child"));
+    }
+
+    /** The deadline is an hour away. A signal wakes the gate. */
+    @ParameterizedTest
+    @CsvSource({"8, run, false", "7, kill, false", "7, stop, true"})
+    void aHostProgramEndsWithItsEpochAndGetsItsStopSignalOnlyWhileThatLasts(long epoch, String order, boolean orderly)
+            throws Exception {
+        HostRig host = new HostRig(rig);
+        host.grantForAnHour();
+        host.running("a", "PROCESS", "trap ': >signalled; exit 0' TERM; echo $PPID >gate.pid; " + IDLE);
+
+        host.grant(epoch, HOUR, order);
+        signal(Long.parseLong(rig.read("gate.pid")), "CHLD");
+
+        assertThat(host.exit("a")).startsWith(Gate.LEASE_LOST + " ");
+        assertThat(Files.exists(rig.folder.resolve("signalled"))).isEqualTo(orderly);
+        assertThat(Files.exists(host.epoch.resolve("ended"))).isNotEqualTo(orderly);
+    }
+
+    @Test
+    void aSessionThatAHostProgramHasStartedIsOnTheFuseBeforeTheDeadline() throws Exception {
+        HostRig host = new HostRig(rig);
+        Process reaper = host.running("a", "PROCESS", "echo $PPID >gate.pid; trap '' TERM; " + DAEMON
+                + "trap 'kill -STOP $(cat reaper.pid gate.pid)' TERM; " + IDLE);
+        Files.writeString(rig.folder.resolve("reaper.pid"), reaper.pid() + "\n");
+
+        host.stopRenewing();
+
+        eventually().until(() -> rig.hasEnded("daemon"));
     }
 
     @Test
