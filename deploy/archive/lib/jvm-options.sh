@@ -59,7 +59,7 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
 
 cluster_options="$cluster_gc $common"
 
-# One server's jobs come in short bursts. C2 and its profiling would cost more than they save. OldGenerationLimit
+# One server's jobs come in short bursts. C2 and its profiling would cost more than they save. HeapLimit
 # keeps the serial collector's heap in proportion to the live data. A run calls most of its methods only a few times, so
 # the usual compile thresholds would leave them in the interpreter for hundreds of runs. With a smaller young generation,
 # the objects of a burst of runs would be promoted while they are still in use.
@@ -117,7 +117,7 @@ is_client() {
   case "${0##*/} $*" in kubectl-highlander* | *' --kubeconfig'* | *' --context'* | *' --controller-namespace'* | *' --tenant'*) return 1 ;; esac
 }
 
-# The product's commands use the serial collector, whose heap OldGenerationLimit keeps in proportion to the live data.
+# The product's commands use the serial collector, whose heap HeapLimit keeps in proportion to the live data.
 # A collector that the user has chosen stays.
 case ${1:-} in
   up) if is_server "$@"; then options=$server_options; else options=$cluster_options; fi ;;

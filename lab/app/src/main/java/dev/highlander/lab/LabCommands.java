@@ -1,8 +1,8 @@
 package dev.highlander.lab;
 
 import dev.highlander.app.CommandGroup;
+import dev.highlander.app.cli.HeapLimit;
 import dev.highlander.bench.internal.demo.DemoCommand;
-import dev.highlander.server.HeapLimit;
 import java.util.List;
 
 /** Adds the {@code demo} and {@code bench} commands to the CLI. */
@@ -15,6 +15,6 @@ public final class LabCommands implements CommandGroup {
     /** Applies the same heap limit as {@code up}, because some benchmarks run a cluster in this process. */
     @Override
     public void prepareProcess() {
-        HeapLimit.watch();
+        HeapLimit.watchCluster();
     }
 }

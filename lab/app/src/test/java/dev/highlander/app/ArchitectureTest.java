@@ -12,13 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import dev.highlander.app.cli.OldGenerationLimit;
+import dev.highlander.app.cli.HeapLimit;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.lab.LabCommands;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.pki.SigningRequest;
-import dev.highlander.server.HeapLimit;
 import dev.highlander.server.up.ClusterCommands;
 import dev.highlander.workloads.base.api.UnchangedTimer;
 import dev.highlander.workloads.base.api.WorkloadMemory;
@@ -60,16 +59,16 @@ class ArchitectureTest {
                 .noneMatch(edge -> edge.matches("(libraries|product|cluster)/.* -> lab/.*"));
     }
 
-    /** A full collection stops every thread, also the one that renews a lease. The two limits only bring forward one that is due. */
+    /** A full collection stops every thread, also the one that renews a lease. The limit only brings forward one that is due. */
     @Test
     void onlyTheHeapLimitsAskForAGarbageCollection() {
-        noClasses().that().doNotBelongToAnyOf(HeapLimit.class, OldGenerationLimit.class).and()
+        noClasses().that().doNotBelongToAnyOf(HeapLimit.class).and()
                 .doNotHaveFullyQualifiedName(ROOT + "guard.agent.HeapTrimmer").and()
                 .resideOutsideOfPackage(ROOT + "bench..")
                 .should().callMethod(System.class, "gc").orShould().callMethod(Runtime.class, "gc")
                 .orShould().callMethod(MemoryMXBean.class, "gc").check(classes);
         noClasses().that().doNotBelongToAnyOf(ClusterCommands.class, LabCommands.class)
-                .should().callMethod(HeapLimit.class, "watch").check(classes);
+                .should().callMethod(HeapLimit.class, "watchCluster").check(classes);
     }
 
     /** The pom of product/app says which models its image leaves out. */

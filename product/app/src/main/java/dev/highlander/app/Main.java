@@ -1,7 +1,7 @@
 package dev.highlander.app;
 
+import dev.highlander.app.cli.HeapLimit;
 import dev.highlander.app.cli.KubectlPlugin;
-import dev.highlander.app.cli.OldGenerationLimit;
 import dev.highlander.app.cli.Version;
 import dev.highlander.cron.internal.TimeZones;
 import java.util.List;
@@ -21,7 +21,7 @@ public final class Main {
     public static void main(String[] given) {
         DnsCache.shorten();
         TimeZones.useMachineFiles();
-        OldGenerationLimit.start();
+        HeapLimit.watchOldGeneration();
         String[] arguments = commandFirst(given);
         groups(arguments).stream().filter(group -> HighlanderCommand.named(group.commands(), arguments).isPresent())
                 .forEach(CommandGroup::prepareProcess);

@@ -1,7 +1,7 @@
 package dev.highlander.server.up;
 
 import dev.highlander.app.CommandGroup;
-import dev.highlander.server.HeapLimit;
+import dev.highlander.app.cli.HeapLimit;
 import dev.highlander.server.envtest.EnvtestCommand;
 import dev.highlander.server.roles.ControllerManagerCommand;
 import dev.highlander.server.roles.KubeconfigCommand;
@@ -20,6 +20,6 @@ public final class ClusterCommands implements CommandGroup {
 
     @Override
     public void prepareProcess() {
-        HeapLimit.watch();
+        HeapLimit.watchCluster();
     }
 }

@@ -5,6 +5,7 @@ import dev.highlander.app.cli.Aside;
 import dev.highlander.app.cli.Closing;
 import dev.highlander.app.cli.ComponentLeases;
 import dev.highlander.app.cli.Configuration;
+import dev.highlander.app.cli.HeapLimit;
 import dev.highlander.app.cli.UserError;
 import dev.highlander.app.cli.Version;
 import dev.highlander.app.connect.ElectedPart;
@@ -43,7 +44,6 @@ import dev.highlander.pki.Pem;
 import dev.highlander.reconcile.informer.DeferredReaders;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.shard.ShardNames;
-import dev.highlander.server.HeapLimit;
 import dev.highlander.server.keys.ClusterKeys;
 import dev.highlander.server.node.AllNodes;
 import dev.highlander.server.node.LocalNodes;
@@ -155,7 +155,7 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Limits the history to a fraction of a typical heap, leaving the rest for current objects. */
     static StoreOptions storeOptions(long heap) {
         StoreOptions defaults = StoreOptions.defaults();
-        long part = Math.min(heap, HeapLimit.USUAL) / HISTORY_HEAP_DIVISOR;
+        long part = Math.min(heap, HeapLimit.USUAL_CLUSTER_HEAP) / HISTORY_HEAP_DIVISOR;
         return defaults.keeping(defaults.keepEvents(), Math.min(defaults.keepBytes(), part), defaults.keepFor());
     }
 

@@ -11,7 +11,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("integration")
-class OldGenerationLimitTest {
+class HeapLimitTest {
+    private static final long MEBI = 1 << 20;
+
+    @Test
+    void aClustersSmallHeapIsLeftAloneAndACrowdedOneMayDouble() {
+        assertThat(HeapLimit.clusterLimit(0)).isEqualTo(256 * MEBI);
+        assertThat(HeapLimit.clusterLimit(100 * MEBI)).isEqualTo(256 * MEBI);
+        assertThat(HeapLimit.clusterLimit(500 * MEBI)).isEqualTo(1_032 * MEBI);
+    }
+
     @Test
     void promotedGarbageDoesNotGrowTheHeap() throws Exception {
         assertThat(Integer.parseInt(churn("-XX:+UseSerialGC"))).as("largest heap in MiB").isLessThan(48);
@@ -34,7 +43,7 @@ class OldGenerationLimitTest {
         private Churn() {}
 
         public static void main(String[] arguments) {
-            Optional<OldGenerationLimit> limit = OldGenerationLimit.ofThisJvm();
+            Optional<HeapLimit> limit = HeapLimit.ofOldGeneration();
             if (limit.isEmpty()) {
                 System.out.print("no limit");
                 return;
