@@ -336,6 +336,34 @@ class SavedWorkloadsTest {
     }
 
     @Test
+    void aFileThatLooksCutOffRemovesNoWorkload() throws IOException {
+        Path file = Files.createDirectories(folder.resolve("one")).resolve("up.yaml");
+        String worker = "workloads:\n  processes: [{image: app, name: worker}]\n  cronJobs:";
+        Files.writeString(file, worker + " [{image: app, name: job, schedule: '@manual'}]\n");
+        assertThat(start("one").beginTerm()).isTrue();
+
+        Files.writeString(file, worker);
+        SharedWorkloads restarted = start("one");
+
+        assertThat(names(restarted)).containsExactly("worker", "job");
+        assertThat(restarted.deploy(Set.of(), false, false).orElseThrow()).contains("cut off");
+    }
+
+    @Test
+    void aServerWithoutFilesNeitherSavesNorDeploys() throws IOException {
+        twoServersWith("old").endTerm();
+        Files.delete(folder.resolve("one/up.d/shop.yaml"));
+        SharedWorkloads bare = new SharedWorkloads(client,
+                new SharedWorkloads.Server("one", folder.resolve("one"), false, ZoneOffset.UTC), load("one"), time,
+                time.clock());
+
+        assertThat(bare.beginTerm()).isTrue();
+        assertThatThrownBy(() -> bare.deploy(Set.of("shop.yaml"), true, false))
+                .hasMessageContaining("started without --config");
+        assertThat(names(start("two"))).containsExactly("old");
+    }
+
+    @Test
     void removingTheOnlyCurrentServerWarnsThatOutdatedFilesWinAtAStart() throws IOException {
         assertThat(deploy(twoServersWith("old"), "one", "shop.yaml", "new")).isEmpty();
         SharedWorkloads two = start("two");
