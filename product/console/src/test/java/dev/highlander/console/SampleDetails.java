@@ -40,7 +40,7 @@ record SampleDetails(Instant now) {
                                 "pod id-generator-b holds the lease with epoch 3, after id-generator-a; cause expired, gap 15000 ms",
                                 1)),
                 Optional.empty(),
-                new Timeline("lease", ago(7000), "no-overlap", "No two pods held the lease at once.", List.of(
+                new Timeline("lease", ago(7000), "no-overlap", "No two instances held the lease at once.", List.of(
                         held("id-generator-b", "node-b", 3, ago(600), Optional.empty(), "", ""),
                         between("gap", "", 615, 600),
                         held("id-generator-a", "node-a", 2, ago(4100), ago(615), "expired",
@@ -64,7 +64,7 @@ record SampleDetails(Instant now) {
                         Optional.of(new WorkloadDetail.Backlog("2 of 7 times succeeded, 1 failed, 4 waiting", 7, 4, 0,
                                 2, 1, 0, 0, ago(500_000), List.of(new WorkloadDetail.FailedTime(
                                         now.minusSeconds(586_400), "daily-report-btp3k200", "DeadlineExceeded")))))),
-                new Timeline("pods", ago(90_000), "no-overlap", "No two pods ran at once.", List.of(
+                new Timeline("pods", ago(90_000), "no-overlap", "No two instances ran at once.", List.of(
                         new Timeline.Entry("gap", "", "", "", "", Optional.empty(), ago(8700), Optional.empty(), true,
                                 "", ""),
                         held("daily-report-29558010-q", "node-a", 7, ago(9000), ago(8700), "Completed",
@@ -83,7 +83,7 @@ record SampleDetails(Instant now) {
                 List.of(new EventView(now.minusSeconds(600), true, "RestartLimitReached",
                         "Pod billing/legacy-importer-pod", why, 1, true)),
                 Optional.empty(),
-                new Timeline("pods", ago(90_000), "no-overlap", "No two pods ran at once.", List.of(
+                new Timeline("pods", ago(90_000), "no-overlap", "No two instances ran at once.", List.of(
                         new Timeline.Entry("gap", "", "", "", "", Optional.empty(), ago(600), Optional.empty(), true,
                                 "", ""),
                         held("legacy-importer-pod", "node-a", 7, ago(655), ago(600), "Error", "exited with code 1"))));
@@ -93,7 +93,7 @@ record SampleDetails(Instant now) {
         return new WorkloadDetail(new Cause("Running", "pod heartbeat-pod is running and ready"), false, List.of(),
                 Map.of("image", "busybox"), List.of(running("heartbeat-pod", "node-a", "", 7200)), List.of(),
                 Optional.empty(),
-                new Timeline("pods", ago(90_000), "overlap", "Two pods ran at once: 1 overlap.", List.of(
+                new Timeline("pods", ago(90_000), "overlap", "Two instances ran at once: 1 overlap.", List.of(
                         between("overlap", "heartbeat-old,heartbeat-pod", 7200, 7140),
                         held("heartbeat-pod", "node-a", 7, ago(7200), Optional.empty(), "", ""),
                         held("heartbeat-old", "node-b", 6, ago(20_000), ago(7140), "Error", "exited with code 143"),

@@ -21,7 +21,7 @@ class TimelineSvgTest {
     void aFailoverIsDrawnToScaleWithItsGap() throws Exception {
         Element image = draw("id-generator");
         assertThat(all(image, "text")).extracting(Element::getTextContent).contains(
-                "Ownership timeline of billing/id-generator", "No two pods held the lease at once.",
+                "Ownership timeline of billing/id-generator", "No two instances held the lease at once.",
                 "id-generator-a on node-a", "epoch 2", "2026-03-14 12:00:00 UTC",
                 "id-generator-a: the lease expired after its last renewal. Gap: 15.0 s");
         List<Element> held = all(image, "rect").stream().filter(bar -> bar.getAttribute("fill").equals("#1b7150"))

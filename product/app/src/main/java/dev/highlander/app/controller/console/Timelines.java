@@ -49,7 +49,7 @@ final class Timelines {
         String summary;
         if (overlaps > 0) {
             verdict = "overlap";
-            summary = "Two pods ran at once: " + overlaps + (overlaps == 1 ? " overlap." : " overlaps.");
+            summary = "Two instances ran at once: " + overlaps + (overlaps == 1 ? " overlap." : " overlaps.");
         } else if (stale.isPresent()) {
             verdict = "unknown";
             summary = "Unknown, as recent changes may be missing: " + stale.get();
@@ -59,14 +59,14 @@ final class Timelines {
                     + " yet; \"highlander doctor\" names a missing permission.";
         } else if (concurrent) {
             verdict = "concurrent";
-            summary = "The spec allows several pods at once.";
+            summary = "The spec allows several instances at once.";
         } else if (doubts > 0) {
             verdict = "unconfirmed";
             summary = "No overlap was observed, but " + doubts + (doubts == 1 ? " period is" : " periods are")
                     + " unknown.";
         } else {
             verdict = "no-overlap";
-            summary = guarded ? "No two pods held the lease at once." : "No two pods ran at once.";
+            summary = guarded ? "No two instances held the lease at once." : "No two instances ran at once.";
         }
         return new Timeline(guarded ? "lease" : "pods", since, verdict, summary, entries.reversed());
     }
@@ -88,7 +88,7 @@ final class Timelines {
                 Tenure shorter = outlasts ? latest : next;
                 overlaps++;
                 entries.add(period("overlap", next, latest.pod() + "," + next.pod(), next.from(), shorter.to(),
-                        shorter.state() == State.ONGOING, "both ran, by their nodes' clocks"));
+                        shorter.state() == State.ONGOING, "both ran, by their machines' clocks"));
             }
             if (overlapping && next.state() == State.UNCONFIRMED) {
                 doubts++;
@@ -116,7 +116,7 @@ final class Timelines {
                     "began before this controller's record; pods that are gone are not shown"));
         } else if (overlap(before, next)) {
             entries.add(period("gap", before, "", Optional.empty(), Optional.empty(), false,
-                    "one ended before the other began, but their nodes' clocks disagree"));
+                    "one ended before the other began, but their machines' clocks disagree"));
         } else {
             entries.add(period("gap", before, "", before.to(), next.from(), false, afterExpiry(before)));
         }
