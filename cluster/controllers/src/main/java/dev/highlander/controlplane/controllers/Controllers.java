@@ -33,6 +33,7 @@ import dev.highlander.controlplane.controllers.volume.ProtectionController;
 import dev.highlander.controlplane.controllers.volume.VolumeController;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.reconcile.informer.Omissions;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
@@ -119,7 +120,9 @@ public final class Controllers implements AutoCloseable {
                 .withField("metadata.name", NamespaceDefaultsController.ROOT_CA)
                 .start();
         var tokens = informers.watch(client, Secret.class).withField("type", TokenSecretController.TYPE).start();
-        var definitions = informers.watch(client, CustomResourceDefinition.class).start();
+        // Only their changes matter, and their parsed schemas would take megabytes.
+        var definitions = informers.watch(client, CustomResourceDefinition.class)
+                .without(Omissions.NONE.and(CustomResourceDefinition.class, "spec")).start();
         var namespaces = view.all(Namespace.class);
         var nodes = view.all(Node.class);
         var pods = view.all(Pod.class);
