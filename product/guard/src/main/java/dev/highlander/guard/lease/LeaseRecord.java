@@ -211,8 +211,10 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
 
     /** A field as a time; the epoch of 1970 if it is none. */
     public Instant time(Field field) {
+        String text = get(field);
         try {
-            return Instant.parse(get(field));
+            // An absent field is usual, and would cost a stack trace.
+            return text.isEmpty() ? Instant.EPOCH : Instant.parse(text);
         } catch (DateTimeParseException _) {
             return Instant.EPOCH;
         }

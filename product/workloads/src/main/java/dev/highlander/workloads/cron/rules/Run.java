@@ -269,7 +269,8 @@ public record Run(Job job) {
 
     /** When it was admitted; before that, when it was created. The Job's own start time corrects a leader's clock that was ahead. */
     Instant startedAt() {
-        Instant admitted = time(annotation(Marks.ADMITTED));
+        String mark = annotation(Marks.ADMITTED);
+        Instant admitted = mark.equals(Marks.PENDING) ? null : time(mark);
         if (admitted == null) {
             admitted = Timestamps.orEpoch(job.getMetadata().getCreationTimestamp());
         }
