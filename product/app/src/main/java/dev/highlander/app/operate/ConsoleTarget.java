@@ -83,6 +83,7 @@ final class ConsoleTarget {
     private boolean usesCluster;
     private WorkloadSelection selection = new WorkloadSelection(List.of(), new NamespaceOptions());
     private boolean needsConsole = true;
+    private boolean fallsBackToCluster = true;
     private Optional<String> defaultNamespace = Optional.empty();
 
     /**
@@ -125,7 +126,8 @@ final class ConsoleTarget {
                 return new ConsoleClient(resolved);
             }
             if (!KubectlPlugin.isActive()) {
-                if (environment.getOrDefault("KUBECONFIG", "").isEmpty() || mayBeConsole(resolved.base())) {
+                if (!fallsBackToCluster || environment.getOrDefault("KUBECONFIG", "").isEmpty()
+                        || mayBeConsole(resolved.base())) {
                     return new ConsoleClient(resolved);
                 }
                 err.println("highlander: no controller has its console at " + resolved.base()
@@ -145,6 +147,11 @@ final class ConsoleTarget {
             return ApiServerConnection.open(client, selection.namespace(KubectlPlugin.namespace(client), err),
                     Optional.ofNullable(tenant), selection);
         }));
+    }
+
+    /** For a command that only {@code up} serves. While that is down, {@code KUBECONFIG} must not divert it to a cluster. */
+    void ignoreKubeconfigVariable() {
+        fallsBackToCluster = false;
     }
 
     /** Lets {@link #client} choose among several tenants by the namespace of workloads. */

@@ -44,6 +44,10 @@ public final class ServersCommand extends ConsoleCommand {
     @Nullable
     String timeout;
 
+    public ServersCommand() {
+        target.ignoreKubeconfigVariable();
+    }
+
     @Override
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         Duration limit = WaitOptions.limit(wait, timeout);

@@ -10,6 +10,8 @@ import dev.highlander.app.cli.data.DataDirectories;
 import dev.highlander.app.cli.data.RunningUp;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -45,6 +47,16 @@ class ConsoleTargetTest {
         "'', HIGHLANDER_CONSOLE_TLS_DIR=/tls, https://127.0.0.1:8080/"})
     void aCommandLineWinsOverTheEnvironment(String line, String variable, String url) {
         assertThat(resolve(line, variable == null ? new String[0] : new String[]{variable}).base()).hasToString(url);
+    }
+
+    @Test
+    void theCommandServersLooksForNoClusterWhileUpIsDown(@TempDir Path folder) {
+        StringWriter err = new StringWriter();
+        Map<String, String> environment = Map.of("KUBECONFIG", folder.resolve("none").toString());
+
+        new ServersCommand().target.client(environment, new PrintWriter(err, true)).close();
+
+        assertThat(err.toString()).isEmpty();
     }
 
     @Test
