@@ -1,4 +1,5 @@
 package dev.highlander.controlplane.conformance;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +22,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** Replays a recording in a namespace and compares the resulting states. */
 record SettledStates(SimulatedCluster cluster, String namespace) {
     private static final Duration BOUND = Duration.ofSeconds(30);
+    private static final String START_CLAIMED = "highlander.plexobject.io/StartClaimed";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Sends a step's requests and waits for the recorded state. */
@@ -81,6 +83,7 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
         StringBuilder found = new StringBuilder();
         for (Map.Entry<String, JsonNode> kind : step.path("settled").properties()) {
             JsonNode items = JSON.readTree(cluster.client().raw(collection(kind.getKey()))).path("items");
+            items.forEach(SettledStates::removeStartClaim);
             List<String> ours = texts(RecordingNormalizer.of(kind.getKey(), items));
             List<String> theirs = texts(RecordingNormalizer.recorded(kind.getKey(), kind.getValue()));
             if (!ours.equals(theirs)) {
@@ -93,6 +96,13 @@ record SettledStates(SimulatedCluster cluster, String namespace) {
             found.append("  events missing: ").append(missing).append('\n');
         }
         return found.toString();
+    }
+
+    /** The claim of a Job's pod is a difference that docs/cluster/compatibility.md lists. */
+    private static void removeStartClaim(JsonNode object) {
+        if (object.at("/status/conditions") instanceof ArrayNode conditions) {
+            conditions.removeIf(condition -> condition.path("type").asText().equals(START_CLAIMED));
+        }
     }
 
     /** The recorded events of a step that were not emitted. */
