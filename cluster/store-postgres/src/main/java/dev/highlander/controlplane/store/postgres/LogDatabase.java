@@ -5,8 +5,8 @@ import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
 import dev.highlander.postgres.internal.Database;
 import dev.highlander.postgres.internal.SqlErrors;
+import dev.highlander.tls.FileText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,7 +57,7 @@ final class LogDatabase extends Database {
         Map<String, String> properties = new HashMap<>(config.properties());
         Path file = config.passwordFile();
         try {
-            String current = file == null ? "" : Files.readString(file).strip();
+            String current = file == null ? "" : FileText.read(file).strip();
             if (!current.isEmpty()) {
                 password = current;
                 properties.put("password", current);

@@ -20,7 +20,7 @@ class ReconnectionTest {
         LogDatabase database = new LogDatabase(Server.config("cluster", 1).passwordFile(file).build());
         assertThat(database.source(Duration.ofSeconds(1)).getPassword()).isEqualTo("first");
 
-        Files.writeString(file, "second\n");
+        Files.writeString(file, "\uFEFFsecond\r\n");
         assertThat(database.source(Duration.ofSeconds(1)).getPassword()).isEqualTo("second");
         assertThat(database.reason(new SQLException("bad: second"))).doesNotContain("second");
 
