@@ -26,10 +26,11 @@ class LocksTest {
     private final FakeLeases api = new FakeLeases();
     private final List<String> killed = new ArrayList<>();
     private final Locks locks;
+    private boolean epochIsLive = true;
     private Instant now = Instant.parse("2027-01-01T00:00:00Z");
 
     LocksTest(@TempDir Path folder) throws IOException {
-        locks = new Locks(folder, api, EPOCH::equals, killed::add, () -> now);
+        locks = new Locks(folder, api, epoch -> epoch.equals(EPOCH) && epochIsLive, killed::add, () -> now);
         api.create(LOCK, LeaseRecord.fresh());
     }
 
@@ -42,6 +43,40 @@ class LocksTest {
         assertThat(take("one", Start.RESTART)).isEqualTo(new LockResult.Taken(first + 1));
         assertThatIOException().isThrownBy(() -> locks.release("one", Outcome.STOPPED));
         assertThat(take("one", Start.RESTART)).as("after a release was sent").isInstanceOf(LockResult.Waiting.class);
+    }
+
+    @Test
+    void withoutTheDatabaseNothingRestartsUnderAnotherEpochOrAnEndedOne() throws IOException {
+        take("one", Start.BEFORE_CLAIM);
+        api.faults = _ -> Fault.REQUEST_LOST;
+
+        assertThat(locks.take(request("one"), new ServerEpoch(EPOCH.lease(), 2), Start.RESTART))
+                .isInstanceOf(LockResult.Waiting.class);
+        epochIsLive = false;
+        assertThat(take("one", Start.RESTART)).isInstanceOf(LockResult.Waiting.class);
+    }
+
+    @Test
+    void aPodWhoseEpochHasEndedNeitherTakesNorClearsARestoredLockThatNamesIt() throws IOException {
+        take("one", Start.BEFORE_CLAIM);
+        api.create(LOCK, api.get(LOCK));
+        epochIsLive = false;
+
+        locks.check();
+        assertThat(take("one", Start.RESTART)).isInstanceOf(LockResult.Waiting.class);
+        locks.release("one", Outcome.STOPPED);
+
+        assertThat(take("two", Start.BEFORE_CLAIM)).isInstanceOf(LockResult.Waiting.class);
+    }
+
+    @Test
+    void aHolderWithoutABreakClearsItsRestoredLockWithTheRelease() throws IOException {
+        take("one", Start.BEFORE_CLAIM);
+        api.create(LOCK, api.get(LOCK));
+
+        locks.release("one", Outcome.STOPPED);
+
+        assertThat(take("two", Start.BEFORE_CLAIM)).isInstanceOf(LockResult.Taken.class);
     }
 
     @Test
@@ -127,7 +162,11 @@ class LocksTest {
     }
 
     private LockResult take(String pod, Start start) throws IOException {
-        return locks.take(new LockRequest("default", LOCK, pod, pod, "a", "run-1"), EPOCH, start);
+        return locks.take(request(pod), EPOCH, start);
+    }
+
+    private static LockRequest request(String pod) {
+        return new LockRequest("default", LOCK, pod, pod, "a", "run-1");
     }
 
     private void expire() {
