@@ -111,7 +111,8 @@ class StaticGateTest extends GateContract {
     @Test
     void aSignalFromInsideTheContainerIsNoStopAndPid1HasTheLog() throws Exception {
         assumeRoot();
-        Process container = rig.start(words(AS_PID_1, rig.container(
+        // A shell cannot trap a signal that it inherits as ignored, as under nohup.
+        Process container = rig.start(words(List.of("env", "--default-signal=HUP"), AS_PID_1, rig.container(
                 "trap 'echo reloaded >>/proc/1/fd/2; exit 0' HUP; kill -HUP 1; while :; do sleep 0.05; done")));
         rig.grant(1, HOUR);
         assertThat(container.waitFor()).isZero();
