@@ -216,8 +216,10 @@ final class EmbeddedCluster implements AutoCloseable {
             node = node.with(closing.add("release of the leases", locks));
             Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,
                     clock);
-            parts.add("kube-scheduler",
-                    client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
+            boolean isOnlyNode = !options.storage().isShared() && options.simulation().nodeCount() == 0;
+            parts.add("kube-scheduler", client -> isOnlyNode
+                    ? Scheduler.startBeside(nodeName, client, Scheduler.Settings.DEFAULT, time, clock)
+                    : Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
 
             Nodes nodes = closing.add("nodes",
                     Nodes.start(options.simulation(), options.services(), options.clusterPorts(), node, held,

@@ -42,7 +42,7 @@ sealed interface Nodes extends AutoCloseable {
     static Nodes start(Simulation simulation, ServiceRange range, ClusterPorts clusterPorts, NodeOptions host,
             Predicate<Pod> held, Function<String, KubernetesClient> clients,
             ContainerRuntime runtime, InstantSource clock, TimeSource time) throws IOException {
-        int simulated = simulation.nodes().stream().mapToInt(Simulation.NodeGroup::count).sum();
+        int simulated = simulation.nodeCount();
         if (simulated > 0) {
             KubernetesClient client = clients.apply("system:simulated-nodes");
             SimulatedFleet fleet = SimulatedFleet.start(client, simulation, VERSION, clock, time);

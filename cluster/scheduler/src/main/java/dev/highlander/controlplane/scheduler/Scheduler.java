@@ -1,4 +1,9 @@
 package dev.highlander.controlplane.scheduler;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import dev.highlander.controlplane.scheduler.model.NodeFacts;
 
 import dev.highlander.controlplane.scheduler.Planner.Verdict;
 import dev.highlander.controlplane.scheduler.PodQueue.Attempt;
@@ -35,6 +40,10 @@ public final class Scheduler implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Scheduler.class);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(5);
     private static final int CONFLICT = 409;
+    /** The longest wait of {@link #startBeside} for its node. */
+    static final Duration NODE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<String> ABSENCE_TAINTS = Set.of("node.kubernetes.io/not-ready",
+            "node.kubernetes.io/unreachable");
 
     private final TimeSource time;
     private final Settings settings;
@@ -43,6 +52,8 @@ public final class Scheduler implements AutoCloseable {
     private final VolumeWriter volumes;
     private final Semaphore slots;
     private final Thread thread;
+    /** Open once the scheduler waits for no node any more. */
+    private final CountDownLatch nodeAwaited = new CountDownLatch(1);
     /** Updates that have yet to be applied to the planner, in order. */
     private final Queue<ObjLongConsumer<Planner>> pendingUpdates = new ConcurrentLinkedQueue<>();
     /**
@@ -105,14 +116,19 @@ public final class Scheduler implements AutoCloseable {
     public record Metrics(long placed, long refused, long evicted, long failedBindings, Duration deciding, int active,
             int backingOff, int stuck, int gated) {}
 
-    private Scheduler(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
+    private Scheduler(KubernetesClient client, Settings settings, Predicate<Node> awaited, TimeSource time,
+            InstantSource clock) {
         this.time = time;
         this.settings = settings;
         this.planner = new Planner(settings.names(), new SplittableRandom(), time.nanos());
         this.podUpdater = new PodUpdater(client, settings.names(), time, clock);
         this.volumes = new VolumeWriter(client);
         this.slots = new Semaphore(settings.requests());
-        this.feed = new SchedulerInformers(client, this::tell, time);
+        this.feed = new SchedulerInformers(client, this::tell, node -> {
+            if (awaited.test(node)) {
+                nodeAwaited.countDown();
+            }
+        }, time);
         this.thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
     }
 
@@ -124,9 +140,28 @@ public final class Scheduler implements AutoCloseable {
      * @param clock the wall clock for conditions and events
      */
     public static Scheduler start(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
-        Scheduler scheduler = new Scheduler(client, settings, time, clock);
+        Scheduler scheduler = new Scheduler(client, settings, _ -> false, time, clock);
+        scheduler.nodeAwaited.countDown();
         scheduler.thread.start();
         return scheduler;
+    }
+
+    /**
+     * Starts a scheduler together with a node. That node is not ready for a moment, and its first pods would be reported as
+     * unschedulable. So scheduling begins once the node is ready and has lost its taint, or after {@link #NODE_TIMEOUT}.
+     */
+    public static Scheduler startBeside(String nodeName, KubernetesClient client, Settings settings, TimeSource time,
+            InstantSource clock) {
+        Scheduler scheduler = new Scheduler(client, settings,
+                node -> node.getMetadata().getName().equals(nodeName) && hasStarted(node), time, clock);
+        time.after(NODE_TIMEOUT, scheduler.nodeAwaited::countDown);
+        scheduler.thread.start();
+        return scheduler;
+    }
+
+    private static boolean hasStarted(Node node) {
+        return Readiness.isNodeReady(node)
+                && NodeFacts.of(node).taints().stream().noneMatch(taint -> ABSENCE_TAINTS.contains(taint.key()));
     }
 
     /** Returns a snapshot of the metrics. */
@@ -154,6 +189,7 @@ public final class Scheduler implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+        nodeAwaited.countDown();
         feed.close();
         try {
             if (!thread.join(SYNC_TIMEOUT) || !slots.tryAcquire(settings.requests(), SYNC_TIMEOUT.toMillis(),
@@ -180,6 +216,7 @@ public final class Scheduler implements AutoCloseable {
                 log.warn("scheduler={} is still waiting for its informer caches to sync",
                         settings.names());
             }
+            nodeAwaited.await();
             while (true) {
                 slots.acquire();
                 Verdict verdict = decide();

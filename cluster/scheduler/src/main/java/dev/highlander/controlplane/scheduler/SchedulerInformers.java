@@ -45,15 +45,20 @@ final class SchedulerInformers implements AutoCloseable {
      * Starts the informers.
      *
      * @param tell runs updates one at a time, passing each the planner and the current time
+     * @param nodeSeen receives each node that the planner has just been told of
      */
-    SchedulerInformers(KubernetesClient client, Consumer<ObjLongConsumer<Planner>> tell, TimeSource time) {
+    SchedulerInformers(KubernetesClient client, Consumer<ObjLongConsumer<Planner>> tell, Consumer<Node> nodeSeen,
+            TimeSource time) {
         this.informers = Informers.withResync(time);
         this.tell = tell;
         watch(client, Namespace.class, this::seen,
                 (planner, name, _) -> planner.learn(cluster -> cluster.removeNamespace(name.name())));
         watch(client, Node.class, node -> {
             NodeFacts facts = NodeFacts.of(node);
-            return (planner, now) -> planner.seen(facts, now);
+            return (planner, now) -> {
+                planner.seen(facts, now);
+                nodeSeen.accept(node);
+            };
         }, (planner, name, now) -> planner.nodeGone(name.name(), now));
         watch(client, StorageClass.class, found -> {
             StorageClassFacts facts = StorageClassFacts.of(found);

@@ -1,4 +1,5 @@
 package dev.highlander.controlplane.scheduler;
+import dev.highlander.testkit.ManualTime;
 
 import static dev.highlander.controlplane.scheduler.World.cpu;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,6 +109,34 @@ class SchedulerClusterTest {
         await().atMost(BOUND)
                 .untilAsserted(() -> assertThat(get("picky").getSpec().getNodeName()).as("%s", get("picky").getStatus())
                         .isEqualTo("node-b"));
+    }
+
+    @Test
+    void noPodIsRefusedWhileTheNodeBesideTheSchedulerIsStarting() {
+        client.nodes().resource(emptyNode("node-a")).create();
+        pod("first", pod -> pod.editSpec().withSchedulerName("beside").endSpec());
+        try (Scheduler beside = Scheduler.startBeside("node-a", client, Scheduler.Settings.named("beside"),
+                new ManualTime(), Clock.systemUTC())) {
+            await().atMost(BOUND).during(Duration.ofMillis(500)).until(() -> beside.metrics().active() == 1);
+
+            ready("node-a");
+
+            await().atMost(BOUND).until(() -> bound().size() == 1);
+            assertThat(beside.metrics().refused()).isZero();
+        }
+    }
+
+    @Test
+    void podsAreRefusedIfTheNodeBesideTheSchedulerDoesNotStart() {
+        client.nodes().resource(emptyNode("node-a")).create();
+        pod("first", pod -> pod.editSpec().withSchedulerName("beside").endSpec());
+        ManualTime manual = new ManualTime();
+        try (Scheduler beside = Scheduler.startBeside("node-a", client, Scheduler.Settings.named("beside"), manual,
+                Clock.systemUTC())) {
+            manual.advance(Scheduler.NODE_TIMEOUT);
+
+            await().atMost(BOUND).until(() -> beside.metrics().refused() > 0);
+        }
     }
 
     @Test

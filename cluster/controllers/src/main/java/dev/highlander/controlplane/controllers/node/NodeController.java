@@ -161,7 +161,7 @@ public final class NodeController implements ControlLoop {
         EvictionDecision clearing = !ready && reported ? clearing(node, cleared, now) : EvictionDecision.HOLD;
         List<Taint> taints = NodeTaints.of(conditions, cordoned, current, clearing, timestamp());
         if (!taints.equals(current)) {
-            writeTaints(node, taints);
+            writeTaints(node, ready, taints);
         }
         return !ready && reported && taints.stream().noneMatch(NodeController::clears);
     }
@@ -177,7 +177,7 @@ public final class NodeController implements ControlLoop {
                 : EvictionDecision.HOLD;
     }
 
-    private void writeTaints(Node node, List<Taint> taints) {
+    private void writeTaints(Node node, boolean ready, List<Taint> taints) {
         // The list is replaced as a whole, so patch at the version just read. A concurrent status write causes a retry.
         Map<String, @Nullable Object> spec = new LinkedHashMap<>();
         spec.put("taints", taints.isEmpty() ? null : taints);
@@ -188,6 +188,9 @@ public final class NodeController implements ControlLoop {
         if (live == null || !live.getMetadata().getUid().equals(node.getMetadata().getUid())
                 || !before.equals(requireNonNullElse(live.getSpec().getTaints(), List.<Taint>of()))) {
             return;
+        }
+        if (NodeHeartbeat.isReady(live) != ready) {
+            return; // the cache is behind, and its update leads to the right taints
         }
         client.nodes().withName(node.getMetadata().getName()).patch(PatchContext.of(PatchType.JSON_MERGE),
                 Serialization.asJson(

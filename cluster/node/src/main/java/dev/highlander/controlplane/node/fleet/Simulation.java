@@ -43,6 +43,11 @@ public record Simulation(List<NodeGroup> nodes, List<PodRule> pods, Optional<Spa
         }
     }
 
+    /** The number of nodes in all groups. */
+    public int nodeCount() {
+        return nodes.stream().mapToInt(NodeGroup::count).sum();
+    }
+
     /**
      * A group of identical nodes.
      *
