@@ -73,7 +73,8 @@ class TeamTest {
         assertThat(run.out()).isEqualTo("migrated to 42\n");
         assertThat(as("ci", "logs", "migrate").out()).isEqualTo("migrated to 42\n");
         assertThat(as("ci", "runs").out()).containsPattern("Succeeded +TO=42 +ci").doesNotContain("blog");
-        assertThat(as("ops", "describe", "shop/migrate", "--kind", "cronjob").out()).containsPattern("manual .* ci");
+        assertThat(as("ops", "describe", "shop/migrate", "--kind", "cronjob").out()).containsPattern("manual .* ci")
+                .contains("Process events:");
         assertThat(up.said()).contains("order=RUN workload=\"cronjob shop/migrate\" author=\"ci");
     }
 

@@ -39,9 +39,7 @@ final class Description {
     Description(PrintWriter out, JsonNode detail) {
         this.out = out;
         this.detail = detail;
-        JsonNode spec = detail.path("spec");
-        hostProgram = (spec.has("command") || spec.has("script")) && spec.path("image").asText().isEmpty()
-                && !detail.path("details").has("injected");
+        this.hostProgram = detail.path("hostProgram").asBoolean();
     }
 
     void print() {

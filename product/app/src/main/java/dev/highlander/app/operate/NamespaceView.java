@@ -58,7 +58,8 @@ record NamespaceView(KubernetesClient client, NamespaceSurvey survey, WorkloadCo
         WorkloadDetail detail = WorkloadDetails.of(workload, observer.queries().withOutput(seen), survey.cluster(),
                 objects -> RecentEvents.about(events, objects, clock),
                 lacksLease ? Optional.of("you may not list this namespace's Leases") : Optional.empty());
-        return new WorkloadDetail(detail.cause(), detail.guarded() || workload.guard().isPresent(), detail.conditions(),
+        return new WorkloadDetail(detail.cause(), detail.guarded() || workload.guard().isPresent(),
+                detail.hostProgram(), detail.conditions(),
                 detail.spec(), detail.pods(), detail.events(),
                 detail.cron().map(cron -> inControllersZone(cron, seen)), detail.timeline(), detail.lastExit(),
                 detail.warnings());

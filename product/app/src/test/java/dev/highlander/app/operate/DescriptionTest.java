@@ -50,7 +50,7 @@ class DescriptionTest {
     @Test
     void aHostProgramHasProcessesAndServers() {
         ObjectNode detail = JsonNodeFactory.instance.objectNode();
-        detail.putObject("spec").putArray("command").add("sleep");
+        detail.put("hostProgram", true).putObject("spec");
         detail.putArray("pods").addObject().put("node", "one");
         detail.putObject("timeline").putArray("entries").addObject().put("node", "one");
         detail.putObject("lastExit").put("exitCode", 3);

@@ -12,6 +12,7 @@ import java.util.Optional;
  *
  * @param cause why it is in its state
  * @param guarded whether its pods take a lease before they run
+ * @param hostProgram whether it runs as a plain process on a server, which archives its logs
  * @param spec as a JSON tree, without the values of environment variables; empty if it is invalid
  * @param pods the newest first
  * @param events about it and its pods, the newest first
@@ -19,16 +20,17 @@ import java.util.Optional;
  * @param lastExit the last exit of its main container whose log was saved
  * @param warnings the settings in its spec that cannot work or have no effect
  */
-public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
+public record WorkloadDetail(Cause cause, boolean guarded, boolean hostProgram, List<Condition> conditions,
+        Map<String, Object> spec,
         List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline, Optional<Exit> lastExit,
         List<String> warnings) {
-    /** Without warnings. */
+    /** Of a workload in containers, without warnings. */
     public WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
             List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline, Optional<Exit> lastExit) {
-        this(cause, guarded, conditions, spec, pods, events, cron, timeline, lastExit, List.of());
+        this(cause, guarded, false, conditions, spec, pods, events, cron, timeline, lastExit, List.of());
     }
 
-    /** Without a saved exit. */
+    /** The same without a saved exit. */
     public WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
             List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline) {
         this(cause, guarded, conditions, spec, pods, events, cron, timeline, Optional.empty());

@@ -5,7 +5,7 @@ import { $, addressed, ages, now, request, setAddress } from './link.js';
 import { children } from './morph.js';
 import { authorColumn, followRuns, historyOf, isActive, runBadge, runDuration, runLength, runParameters, runStart, runSummary, runTone, serverColumn } from './runs.js';
 import { pager, table } from './table.js';
-import { duration, fact, h, isHostProgram, plainLog, problem, sinceText, svg, timestamp, withLocalTimes, workloadAddress } from './view.js';
+import { duration, fact, h, plainLog, problem, sinceText, svg, timestamp, withLocalTimes, workloadAddress } from './view.js';
 
 const PAGE_SIZE = 10;
 const HISTORY_INTERVAL = 1000;
@@ -120,7 +120,7 @@ function attempts(run) {
     h('ol', { class: 'attempts' }, numbered(run).map((attempt) => h('li', {},
       h('button', { class: 'act', type: 'button', 'data-attempt': attempt.number, 'aria-pressed': String(attempt.number === chosen) }, `Attempt ${attempt.number}`),
       runBadge(attempt), h('span', { class: 'note' }, runStart(attempt), ' · ', runDuration(attempt), attempt.server ? ` · ${attempt.server}` : '', attempt.message ? ` · ${attempt.message}` : '')))),
-    opened.text && isHostProgram(workload) ? wholeLogLink(run, numbered(run).find((attempt) => attempt.number === chosen)) : '',
+    opened.text && workload.hostProgram ? wholeLogLink(run, numbered(run).find((attempt) => attempt.number === chosen)) : '',
     opened.text ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Output of the attempt' }, opened.text) : h('p', { class: 'note' }, opened.note ?? 'Loading…'));
 }
 

@@ -2,7 +2,7 @@
 
 import { $, RequestError, addressed, request, setAddress, setText } from './link.js';
 import { children } from './morph.js';
-import { h, isHostProgram, layout, plainLog, workloadAddress } from './view.js';
+import { h, layout, plainLog, workloadAddress } from './view.js';
 
 const POLL_INTERVAL = 2000;
 const TAIL = 500;
@@ -49,7 +49,7 @@ async function load(switched = false) {
   const mine = ++round;
   const log = $('log');
   loading = true;
-  const archived = isHostProgram(workload);
+  const archived = workload.hostProgram;
   Object.assign($('log-all'), { href: archived ? `${workloadAddress(workload)}/logs` : address(), target: archived ? '' : '_blank' });
   setText('log-all', archived ? 'All logs' : 'Full log');
   try {

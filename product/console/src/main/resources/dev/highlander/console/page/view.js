@@ -89,9 +89,6 @@ const TERMINAL_SEQUENCE = /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|\x1b[\]PX^_][^\x07\x
 /** A log without terminal sequences. Each frame of a progress bar becomes a line. */
 export const plainLog = (text) => text.replace(TERMINAL_SEQUENCE, '').replace(/\r+\n?/g, '\n');
 
-/** Whether a workload's detail is that of a host program, whose logs the servers archive. */
-export const isHostProgram = ({ spec, details }) => Boolean(spec.command || spec.script) && !spec.image && !details.injected;
-
 export function fullName({ namespace, name }) {
   return h('span', { class: 'name' }, layout.oneNamespace ? '' : [h('span', { class: 'ns' }, `${namespace}/`), h('wbr')], name);
 }

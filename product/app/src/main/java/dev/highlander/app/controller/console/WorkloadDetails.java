@@ -81,7 +81,8 @@ public final class WorkloadDetails {
                         || seen.pods().stream().anyMatch(Switchover::isAtGate));
         Set<String> holders = seen.holders().tenures().stream()
                 .filter(tenure -> tenure.state() == Tenure.State.ONGOING).map(Tenure::pod).collect(Collectors.toSet());
-        return new WorkloadDetail(cause(shown, status), guarded,
+        boolean hostProgram = seen.spec().filter(spec -> spec.template().isHostProgram()).isPresent();
+        return new WorkloadDetail(cause(shown, status), guarded, hostProgram,
                 status.conditions().stream()
                         .map(condition -> new WorkloadDetail.Condition(condition.type(), condition.status().name(),
                                 condition.reason(), condition.message(),
