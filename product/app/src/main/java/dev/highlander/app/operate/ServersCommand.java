@@ -104,6 +104,10 @@ public final class ServersCommand extends ConsoleCommand {
         @Parameters(paramLabel = "NAME", description = "The server, as `highlander servers` lists it.")
         String name = "";
 
+        Order() {
+            target.ignoreKubeconfigVariable();
+        }
+
         /** Returns the console's message. */
         final String send(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
             return respond(console, query).path("message").asText();

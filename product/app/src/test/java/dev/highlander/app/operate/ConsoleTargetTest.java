@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -50,11 +51,14 @@ class ConsoleTargetTest {
     }
 
     @Test
-    void theCommandServersLooksForNoClusterWhileUpIsDown(@TempDir Path folder) {
+    void theCommandsForServersLookForNoClusterWhileUpIsDown(@TempDir Path folder) {
         StringWriter err = new StringWriter();
         Map<String, String> environment = Map.of("KUBECONFIG", folder.resolve("none").toString());
 
-        new ServersCommand().target.client(environment, new PrintWriter(err, true)).close();
+        for (ConsoleCommand command : List.of(new ServersCommand(), new ServersCommand.Drain(),
+                new ServersCommand.Resume(), new ServersCommand.Remove())) {
+            command.target.client(environment, new PrintWriter(err, true)).close();
+        }
 
         assertThat(err.toString()).isEmpty();
     }
