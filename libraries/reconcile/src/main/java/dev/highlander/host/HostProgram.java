@@ -42,9 +42,6 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     /** A process that has run for this long has started successfully, so its exit is no sign of a crash loop. */
     public static final Duration STARTED_AFTER = Duration.ofSeconds(10);
 
-    /** How long a run's progress may go unwritten. Most runs end sooner, and then only their result is written. */
-    public static final Duration PROGRESS_DELAY = Duration.ofSeconds(1);
-
     /** The reason of an exit with 0 before {@link #STARTED_AFTER} that the node takes for the end of a worker's quota. */
     public static final String RECYCLED = "Recycled";
     /** The reason of an exit that an orderly shutdown of the node has caused. */

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.RunWrites;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -24,7 +25,7 @@ final class RunProgress {
         if (work.unreportedSince == null || now.isBefore(work.unreportedSince)) {
             work.unreportedSince = now;
         }
-        return Duration.between(now, work.unreportedSince.plus(HostProgram.PROGRESS_DELAY));
+        return Duration.between(now, work.unreportedSince.plus(RunWrites.PROGRESS_DELAY));
     }
 
     private static boolean isOnlyProgress(PodStatus status) {

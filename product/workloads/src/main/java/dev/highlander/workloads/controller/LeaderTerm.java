@@ -1,6 +1,7 @@
 package dev.highlander.workloads.controller;
 
 import dev.highlander.guard.lease.ServerEpoch;
+import dev.highlander.host.RunWrites;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
@@ -58,7 +59,6 @@ public final class LeaderTerm implements AutoCloseable {
     /** Conflicts that last this long are no race: a missing CRD, for example, looks the same. */
     private static final Duration CONFLICT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration OWNERSHIP_LOST_DELAY = Duration.ofMillis(500);
-    private static final Duration RUN_BATCH = Duration.ofMillis(250);
 
     private final ControllerContext context;
     private final long epoch;
@@ -124,7 +124,7 @@ public final class LeaderTerm implements AutoCloseable {
     private Duration delayOf(WorkloadKey key) {
         boolean mayWait = key.kind() == WorkloadKind.CRON_JOB && context.cache.isHostProgram(key)
                 && !context.cache.hasHeldRun(key);
-        return mayWait ? RUN_BATCH : Duration.ZERO;
+        return mayWait ? RunWrites.RECONCILE_DELAY : Duration.ZERO;
     }
 
     public Controller<WorkloadKey> queue() {

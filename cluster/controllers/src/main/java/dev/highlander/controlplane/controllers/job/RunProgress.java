@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.controlplane.controllers.owned.Counts;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.RunWrites;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -36,7 +37,7 @@ final class RunProgress {
             return Duration.ZERO;
         }
         long since = unwrittenSince.computeIfAbsent(NamespacedName.of(job), _ -> time.nanos());
-        return HostProgram.PROGRESS_DELAY.minus(time.since(since));
+        return RunWrites.PROGRESS_DELAY.minus(time.since(since));
     }
 
     void forget(NamespacedName job) {

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron.history;
 
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.RunWrites;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunResult;
@@ -31,7 +32,6 @@ final class PendingRuns {
     private static final Duration BEFORE_DEADLINE = Duration.ofSeconds(10);
     /** A host program's output may be an alarm, and a busy server's first response takes seconds. No run waits for this. */
     private static final Duration HOST_LOG_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(3);
 
     private final Scope scope;
     /** The last version of each Job that was seen, by uid. */
@@ -102,7 +102,7 @@ final class PendingRuns {
         if (waitingSince == null) {
             waitingSince = time.nanos();
         }
-        return RESULT_TIMEOUT.minus(time.since(waitingSince));
+        return RunWrites.HISTORY_DELAY.minus(time.since(waitingSince));
     }
 
     private boolean isAboutToComplete(Job job) {

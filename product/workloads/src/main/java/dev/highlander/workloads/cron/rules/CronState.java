@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElseGet;
 
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.RunWrites;
 import dev.highlander.reconcile.internal.Deadlines;
 import dev.highlander.reconcile.internal.ParseCache;
 import dev.highlander.resources.custom.Backlog;
@@ -139,7 +140,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** If a host program's run has only just started, when the CronJob's status must list it. A short run has ended by then. */
     public Optional<Instant> unlistedUntil(Run run) {
-        Instant end = run.startedAt().plus(HostProgram.PROGRESS_DELAY);
+        Instant end = run.startedAt().plus(RunWrites.PROGRESS_DELAY);
         boolean isNew = !now.isBefore(run.startedAt()) && now.isBefore(end);
         return isNew && HostProgram.isRun(run.job()) ? Optional.of(end) : Optional.empty();
     }
