@@ -21,6 +21,7 @@
   <modules>
     <module>build/test-support</module>
     <module>libraries/ownership-core</module>
+    <module>libraries/io</module>
     <module>libraries/tls</module>
     <module>libraries/ownership-redis</module>
     <module>libraries/postgres</module>
@@ -329,6 +330,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-bench</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-io</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-postgres</artifactId>
     </dependency>
     <dependency>

@@ -37,6 +37,10 @@
       <artifactId>highlander-cron</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-io</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -66,6 +66,10 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-tls</artifactId>
     </dependency>
     <dependency>

@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-io</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-tls</artifactId>
     </dependency>
     <dependency>

@@ -3,6 +3,7 @@ package dev.highlander.testkit;
 import dev.highlander.controlplane.apiserver.http.Handler;
 import dev.highlander.controlplane.apiserver.http.HttpLimits;
 import dev.highlander.controlplane.apiserver.http.HttpServer;
+import dev.highlander.io.FileTree;
 import dev.highlander.pki.ClusterPki;
 import dev.highlander.pki.Kubeconfig;
 import java.io.IOException;
@@ -13,9 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** A test cluster's TLS port on loopback, with keys and a kubeconfig of its own in a temporary folder. */
 record TestListener(Path folder, HttpServer server, Path kubeconfig, URI url) implements AutoCloseable {
@@ -34,10 +33,6 @@ record TestListener(Path folder, HttpServer server, Path kubeconfig, URI url) im
     @Override
     public void close() throws IOException {
         server.close();
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTree.delete(folder);
     }
 }

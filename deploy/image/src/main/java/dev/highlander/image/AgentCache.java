@@ -3,6 +3,7 @@ package dev.highlander.image;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -48,7 +49,7 @@ final class AgentCache {
                 "agent-" + StartupCache.key(java.home(), options, classPath) + ".aot");
         if (!Files.exists(cache)) {
             Path root = checkout.work().resolve("agent-training");
-            Folders.delete(root);
+            FileTree.delete(root);
             Path unfinished = Files.createDirectories(root).resolve("agent.aot");
             Path log = root.resolve("log");
             List<String> jvm = java.command("@" + options, "-cp",
@@ -63,7 +64,7 @@ final class AgentCache {
             }
             checkStart(jvm, unfinished, log);
             Files.move(unfinished, cache);
-            Folders.delete(root);
+            FileTree.delete(root);
         }
         return cache;
     }

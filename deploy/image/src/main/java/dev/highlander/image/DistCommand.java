@@ -1,5 +1,6 @@
 package dev.highlander.image;
 
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ public final class DistCommand implements Callable<Integer> {
         String version = checkout.version();
         String name = "highlander-" + version + "-linux-" + platform.architecture();
         Path work = checkout.work().resolve("dist");
-        Folders.delete(work);
+        FileTree.delete(work);
 
         Path jars = platform.jars(checkout.clusterJars());
         Sbom sbom = Sbom.of(checkout.home().resolve("cluster/app/target/bom.json"), jars, platform.jdk());
@@ -99,7 +100,7 @@ public final class DistCommand implements Callable<Integer> {
         List<Path> files = List.of(archive,
                 DebianPackage.write(checkout, version, platform.architecture(), installation.home(), work, out),
                 sbom.write(out.resolve(name + ".cdx.json")));
-        Folders.delete(work);
+        FileTree.delete(work);
         return files;
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.image;
 
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -83,7 +84,7 @@ record ForeignPlatform(String architecture, Path debian, Jdk jdk, Path work) imp
     @Override
     public Path jars(Path built) throws IOException {
         Path folder = work.resolve("lib");
-        Folders.delete(folder);
+        FileTree.delete(folder);
         Files.createDirectories(folder);
         for (Path jar : Folders.files(built)) {
             Path copy = folder.resolve(jar.getFileName());

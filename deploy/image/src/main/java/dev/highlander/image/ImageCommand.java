@@ -7,6 +7,7 @@ import com.google.cloud.tools.jib.api.JibContainerBuilder;
 import com.google.cloud.tools.jib.api.TarImage;
 import com.google.cloud.tools.jib.api.buildplan.ImageFormat;
 import com.google.cloud.tools.jib.api.buildplan.Port;
+import dev.highlander.io.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -123,7 +124,7 @@ public final class ImageCommand implements Callable<Integer> {
         } else {
             index.write(target.tar, reference);
         }
-        Folders.delete(work);
+        FileTree.delete(work);
         return index.digest();
     }
 

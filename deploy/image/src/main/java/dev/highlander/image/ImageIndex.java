@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.cloud.tools.jib.api.ImageReference;
+import dev.highlander.io.FileTree;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -33,7 +34,7 @@ record ImageIndex(Path layout, String digest) {
      * @param images OCI archives of one image each, by architecture
      */
     static ImageIndex of(SortedMap<String, Path> images, Path layout) throws IOException {
-        Folders.delete(layout);
+        FileTree.delete(layout);
         Files.createDirectories(layout.resolve(BLOBS));
         ObjectNode index = emptyIndex();
         for (Map.Entry<String, Path> image : images.entrySet()) {

@@ -1,5 +1,6 @@
 package dev.highlander.image;
 
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ record JavaRuntime(Platform platform, Path home) {
                 platform.runtimeName() + "-" + Integer.toHexString(Objects.hash(MODULES, ABSENT_PROVIDERS)) + "-cds");
         if (!Files.exists(home.resolve("release"))) {
             Path unfinished = Files.createDirectories(folder).resolve(home.getFileName() + ".part");
-            Folders.delete(unfinished);
+            FileTree.delete(unfinished);
             List<String> jlink = new ArrayList<>(List.of(HostPlatform.tool("jlink"), "--add-modules",
                     String.join(",", MODULES), "--output", unfinished.toString(), "--no-header-files", "--no-man-pages",
                     "--strip-java-debug-attributes", "--compress", "zip-0"));
@@ -44,7 +45,7 @@ record JavaRuntime(Platform platform, Path home) {
             Path security = unfinished.resolve("conf/security/java.security");
             Files.write(security, withoutAbsentProviders(Files.readAllLines(security)));
             new JavaRuntime(platform, unfinished).archiveClasses();
-            Folders.delete(home);
+            FileTree.delete(home);
             Files.move(unfinished, home);
         }
         return new JavaRuntime(platform, home);
@@ -86,6 +87,6 @@ record JavaRuntime(Platform platform, Path home) {
         Files.write(classes,
                 Files.readAllLines(classes).stream().filter(line -> !line.contains("highlander")).toList());
         Commands.run(command("-Xshare:dump", "-XX:+UseSerialGC", "-Xmx128m", "-XX:SharedClassListFile=" + classes));
-        Folders.delete(work);
+        FileTree.delete(work);
     }
 }

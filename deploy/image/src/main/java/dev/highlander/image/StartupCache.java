@@ -1,5 +1,6 @@
 package dev.highlander.image;
 
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class StartupCache {
             Path unfinished = checkout.work().resolve("startup.aot");
             Path data = checkout.work().resolve("training");
             Path log = checkout.work().resolve("training.log");
-            Folders.delete(data);
+            FileTree.delete(data);
             Files.deleteIfExists(unfinished);
             Recording recording = new Recording(java.command("@" + options, "-cp", classPath(jars, jars)), unfinished);
             int code = edition == Edition.FULL && !java.platform().emulated()
@@ -54,7 +55,7 @@ final class StartupCache {
                     : trainController(recording, data, log);
             recording.createCache(log);
             check(unfinished, code, log, warnings);
-            Folders.delete(data);
+            FileTree.delete(data);
             Files.move(unfinished, cache);
         }
         return cache;

@@ -1,6 +1,6 @@
 package dev.highlander.host;
 
-import dev.highlander.tls.FileText;
+import dev.highlander.io.FileText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -1,13 +1,9 @@
 package dev.highlander.pki;
 
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,13 +11,12 @@ import java.util.Set;
 
 /** Writes files atomically, with owner-only permissions. */
 final class OwnerOnlyFiles {
-    private static final Set<PosixFilePermission> OWNER_FILE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_FOLDER = PosixFilePermissions.fromString("rwx------");
 
     private OwnerOnlyFiles() {}
 
     /**
-     * Writes a temporary file, syncs it and renames it over the target. The permissions are set at creation.
+     * Replaces a file, and creates its directory if that is missing.
      *
      * @throws IOException if the directory cannot be created or written
      */
@@ -31,23 +26,7 @@ final class OwnerOnlyFiles {
             throw new IOException(file + " is not a file");
         }
         folder(folder);
-        Path beside = folder.resolve("." + file.getFileName() + "." + ProcessHandle.current().pid() + ".new");
-        Files.deleteIfExists(beside);
-        try (FileChannel channel = FileChannel.open(beside,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode(beside, OWNER_FILE))) {
-            writeAll(channel, content);
-            channel.force(true);
-            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
-            Files.deleteIfExists(beside);
-        }
-    }
-
-    private static void writeAll(WritableByteChannel channel, byte[] content) throws IOException {
-        ByteBuffer rest = ByteBuffer.wrap(content);
-        while (rest.hasRemaining()) {
-            channel.write(rest);
-        }
+        AtomicFile.writePrivate(file, content);
     }
 
     private static void folder(Path folder) throws IOException {

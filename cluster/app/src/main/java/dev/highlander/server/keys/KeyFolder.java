@@ -1,8 +1,8 @@
 package dev.highlander.server.keys;
 
 import dev.highlander.controlplane.store.backup.Backup;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,8 +53,6 @@ public record KeyFolder(Path path) {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.writeString(file, key.getValue(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         }
-        try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
-            folder.force(true);
-        }
+        AtomicFile.syncDirectory(path);
     }
 }

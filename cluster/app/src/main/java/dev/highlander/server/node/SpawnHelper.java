@@ -1,6 +1,6 @@
 package dev.highlander.server.node;
 
-import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;

@@ -1,7 +1,7 @@
 package dev.highlander.server.servers;
 
 import dev.highlander.app.cli.Configuration;
-import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.io.FileTree;
 import dev.highlander.server.node.Runtimes;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.highlander.server.store;
 
 import dev.highlander.app.cli.UserError;
-import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

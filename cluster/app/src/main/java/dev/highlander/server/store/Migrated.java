@@ -11,8 +11,8 @@ import dev.highlander.controlplane.store.Index;
 import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.timeline.Root;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -43,9 +43,7 @@ final class Migrated {
     static void mark(Path journal, String newStore) throws IOException {
         Files.writeString(journal.resolveSibling(FILE), newStore + "\n", StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-        try (FileChannel home = FileChannel.open(Objects.requireNonNull(journal.toAbsolutePath().getParent()))) {
-            home.force(true);
-        }
+        AtomicFile.syncDirectory(Objects.requireNonNull(journal.toAbsolutePath().getParent()));
     }
 
     static Optional<Change> removal(View objects) {

@@ -2,9 +2,9 @@ package dev.highlander.server.store;
 
 import dev.highlander.app.cli.UserError;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.io.FileText;
 import dev.highlander.ownership.postgres.PostgresUrl;
 import dev.highlander.server.keys.ClusterKeys;
-import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

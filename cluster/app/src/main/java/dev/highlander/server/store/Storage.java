@@ -1,7 +1,6 @@
 package dev.highlander.server.store;
 
 import dev.highlander.app.cli.UserError;
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.journal.JournalDirectory;
@@ -11,6 +10,7 @@ import dev.highlander.controlplane.store.postgres.ChangesLostException;
 import dev.highlander.controlplane.store.postgres.PostgresStore;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.controlplane.store.postgres.internal.LossRecovery;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,14 +2,15 @@ package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A file that lists attempts, such as those that a node shutdown terminated, whose containers restart without backoff. */
 record AttemptList(Path file) {
@@ -27,8 +28,6 @@ record AttemptList(Path file) {
     }
 
     void write(Collection<Attempt> attempts) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.write(temporary, attempts.stream().map(Attempt::toString).sorted().toList(), StandardCharsets.UTF_8);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.write(file, attempts.stream().map(attempt -> attempt + "\n").sorted().collect(Collectors.joining()));
     }
 }

@@ -1,17 +1,14 @@
 package dev.highlander.controlplane.node;
 
 import dev.highlander.controlplane.node.plan.Refusal;
+import dev.highlander.io.AtomicFile;
 import dev.highlander.reconcile.NamespacedName;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,19 +94,9 @@ final class EpochFence {
     }
 
     private void write(Path file, long epoch) throws IOException {
-        Path temporary = directory.resolve(".new");
-        try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.wrap((epoch + "\n").getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel folder = FileChannel.open(directory, StandardOpenOption.READ)) {
-            folder.force(true); // fsync the directory to make the rename durable
-        }
+        // A pod's name may leave no room for a suffix.
+        AtomicFile.writeSynced(file, (epoch + "\n").getBytes(StandardCharsets.US_ASCII), directory.resolve(".new"));
+        AtomicFile.syncDirectory(directory);
     }
 
     /** Deletes the oldest entries beyond the limit. Called at startup. */

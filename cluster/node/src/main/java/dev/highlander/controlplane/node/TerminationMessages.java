@@ -1,12 +1,12 @@
 package dev.highlander.controlplane.node;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.io.FileTree;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package dev.highlander.controlplane.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.host.PodNotice;
 import dev.highlander.host.StartClaim;
 import dev.highlander.host.StartProblem;
+import dev.highlander.io.FileTree;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;

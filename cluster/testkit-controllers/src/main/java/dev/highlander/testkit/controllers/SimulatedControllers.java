@@ -5,6 +5,7 @@ import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
 import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
 import dev.highlander.controlplane.scheduler.Scheduler;
+import dev.highlander.io.FileTree;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.testkit.ClusterControllers;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -15,11 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /** Kubernetes' controllers, a scheduler, and nodes whose pods run nothing. */
 public final class SimulatedControllers implements ClusterControllers {
@@ -80,10 +79,8 @@ public final class SimulatedControllers implements ClusterControllers {
     }
 
     private static void delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            FileTree.delete(folder);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot remove " + folder, e);
         }

@@ -4,10 +4,9 @@ import dev.highlander.ownership.raft.internal.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.ratis.util.FileUtils;
 
 /** Moves, copies or deletes log directories that are being discarded or repaired. */
 final class LogFolders {
@@ -26,13 +25,7 @@ final class LogFolders {
         if (kept) {
             return Files.move(folder, unusedName(folder));
         }
-        List<Path> all;
-        try (Stream<Path> walk = Files.walk(folder)) {
-            all = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path each : all) {
-            Files.delete(each);
-        }
+        FileUtils.deleteFully(folder);
         return folder;
     }
 

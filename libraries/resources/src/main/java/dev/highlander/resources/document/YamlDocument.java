@@ -1,7 +1,7 @@
 package dev.highlander.resources.document;
 
+import dev.highlander.io.FileText;
 import dev.highlander.resources.document.Value.Look;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -128,13 +128,9 @@ public final class YamlDocument {
                 : Optional.empty();
     }
 
-    /**
-     * Decodes a file as UTF-8, or as UTF-16 if it starts with that byte order mark, as files from PowerShell do.
-     * Malformed bytes become replacement characters. A mark in UTF-8 stays, because stored digests of files include it.
-     */
+    /** Decodes a file as people save it, in UTF-8 or UTF-16. */
     public static String text(byte[] file) {
-        int mark = file.length < 2 ? 0 : ((file[0] & 0xFF) << 8) | (file[1] & 0xFF);
-        return new String(file, mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        return FileText.decodeKeepingUtf8Mark(file);
     }
 
     private static boolean grow(TreeGrower tree, Event event, String source) {

@@ -1,12 +1,9 @@
 package dev.highlander.app.guard;
 
 import dev.highlander.app.cli.UserError;
+import dev.highlander.io.Hashes;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.workloads.guard.pod.GuardSettings;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -36,14 +33,6 @@ record LockName(String value) {
             return GuardSettings.name("lock", value);
         }
         String readable = value.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
-        return "guard.lock-" + readable + "-" + HexFormat.of().formatHex(sha256(), 0, HASH_BYTES);
-    }
-
-    private byte[] sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(value.getBytes(StandardCharsets.US_ASCII));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return "guard.lock-" + readable + "-" + Hashes.shortSha256(value, HASH_BYTES);
     }
 }

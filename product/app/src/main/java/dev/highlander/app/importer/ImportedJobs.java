@@ -168,6 +168,7 @@ final class ImportedJobs {
         return "-" + fields.toString().indent(2).substring(1);
     }
 
+    /** Jackson's writer would escape the double quotes of a shell command, which people must be able to edit here. */
     private static String flowScalar(String word) {
         if (word.matches("-[a-z]+|--[-a-z]+=[A-Z]+|/[-\\w./]*")) {
             return word;

@@ -5,7 +5,7 @@ import dev.highlander.app.cli.UserError;
 import dev.highlander.app.cli.data.DataDirectories;
 import dev.highlander.app.cli.data.RunningUp;
 import dev.highlander.app.connect.Clusters;
-import dev.highlander.tls.FileText;
+import dev.highlander.io.FileText;
 import dev.highlander.workloads.injected.discovery.InjectedWorkload;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;

@@ -1,6 +1,6 @@
 package dev.highlander.console.access;
 
-import dev.highlander.tls.FileText;
+import dev.highlander.io.FileText;
 import dev.highlander.tls.ReloadingFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,11 +1,9 @@
 package dev.highlander.console.access;
 
 import dev.highlander.console.internal.Caller;
+import dev.highlander.io.Hashes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
@@ -68,10 +66,6 @@ public final class TokenFile {
 
     /** Digests have a fixed length, so comparing them does not reveal a token's length. */
     static byte[] digest(String token) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Hashes.sha256(token);
     }
 }

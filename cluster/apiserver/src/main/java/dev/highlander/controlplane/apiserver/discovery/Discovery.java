@@ -4,11 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.highlander.io.Hashes;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -95,11 +93,7 @@ public final class Discovery {
     }
 
     private static Tagged tag(ObjectNode tree) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-512").digest(Json.bytes(tree));
-            return new Tagged(tree, "\"" + HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT) + "\"");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-512", e);
-        }
+        return new Tagged(tree,
+                "\"" + HexFormat.of().withUpperCase().formatHex(Hashes.sha512(Json.bytes(tree))) + "\"");
     }
 }

@@ -8,9 +8,7 @@ import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.kinds.Subresource;
 import dev.highlander.controlplane.apiserver.kinds.Verb;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.highlander.io.Hashes;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -123,11 +121,6 @@ final class LegacyDiscovery {
     private static String storageVersionHash(Kind kind) {
         GroupVersion kept = kind.storage().groupVersion();
         String text = kept.group() + "/" + kept.version() + "/" + kind.names().kind();
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(Arrays.copyOf(digest, 8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(Hashes.sha256(text), 8));
     }
 }

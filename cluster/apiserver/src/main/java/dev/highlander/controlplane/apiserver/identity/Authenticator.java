@@ -2,9 +2,9 @@ package dev.highlander.controlplane.apiserver.identity;
 
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.io.Hashes;
 import dev.highlander.tls.SubjectName;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -109,9 +109,9 @@ public final class Authenticator {
 
     private static String fingerprint(X509Certificate certificate) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+            return HexFormat.of().formatHex(Hashes.sha256(certificate.getEncoded()));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256, and this certificate came encoded", e);
+            throw new IllegalStateException("cannot encode a certificate that came encoded", e);
         }
     }
 

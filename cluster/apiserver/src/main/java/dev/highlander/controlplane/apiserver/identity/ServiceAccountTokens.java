@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.io.Hashes;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECPoint;
@@ -151,11 +151,7 @@ public final class ServiceAccountTokens {
     }
 
     private static String digest(byte[] bytes) {
-        try {
-            return encode(MessageDigest.getInstance("SHA-256").digest(bytes));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return encode(Hashes.sha256(bytes));
     }
 
     /**

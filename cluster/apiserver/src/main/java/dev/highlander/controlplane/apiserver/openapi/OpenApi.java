@@ -7,12 +7,10 @@ import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.GroupVersion;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.highlander.io.Hashes;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -60,13 +58,8 @@ public final class OpenApi {
         }
 
         private static Document of(String type, byte[] bytes) {
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-512").digest(bytes);
-                return new Document(type, bytes,
-                        "\"" + HexFormat.of().formatHex(digest).toUpperCase(Locale.ROOT) + "\"");
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every Java has SHA-512", e);
-            }
+            return new Document(type, bytes,
+                    "\"" + HexFormat.of().withUpperCase().formatHex(Hashes.sha512(bytes)) + "\"");
         }
 
         private String hash() {

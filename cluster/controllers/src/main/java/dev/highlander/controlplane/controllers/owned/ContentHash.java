@@ -3,11 +3,9 @@ package dev.highlander.controlplane.controllers.owned;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.io.Hashes;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -29,7 +27,8 @@ public final class ContentHash {
      * @param content any JSON-serializable value; field order and empty fields are ignored
      */
     public static String of(Object content, int collisions) {
-        BigInteger rest = new BigInteger(1, sha256(canonical(tree(content)) + (collisions == 0 ? "" : collisions)));
+        BigInteger rest = new BigInteger(1,
+                Hashes.sha256(canonical(tree(content)) + (collisions == 0 ? "" : collisions)));
         BigInteger base = BigInteger.valueOf(ALPHABET.length());
         StringBuilder hash = new StringBuilder();
         for (int i = 0; i < LENGTH; i++) {
@@ -46,14 +45,6 @@ public final class ContentHash {
             return JSON.readTree(Serialization.asJson(content));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot parse the JSON that was just serialized", e);
-        }
-    }
-
-    private static byte[] sha256(String text) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.volume;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.io.FileTree;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.NodeSelectorTermBuilder;
@@ -11,17 +12,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and deletes the directories behind local volumes. Capacity is not enforced.
@@ -114,35 +110,6 @@ final class LocalDirectories {
             throw new IllegalArgumentException(
                     "volume " + volume.getMetadata().getName() + " is not a directory under " + root);
         }
-        Path directory = root.resolve(volume.getMetadata().getName());
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            Files.walkFileTree(directory, new Removal());
-        }
-    }
-
-    /** Deletes a tree bottom-up, including read-only directories. Never follows symbolic links. */
-    private static final class Removal extends SimpleFileVisitor<Path> {
-        @Override
-        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
-            if (!Files.isWritable(directory)) {
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-            }
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) throws IOException {
-            if (failure != null) {
-                throw failure;
-            }
-            Files.deleteIfExists(directory);
-            return FileVisitResult.CONTINUE;
-        }
+        FileTree.delete(root.resolve(volume.getMetadata().getName()));
     }
 }

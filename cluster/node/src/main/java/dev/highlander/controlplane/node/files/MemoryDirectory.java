@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.files;
 
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,8 +1,8 @@
 package dev.highlander.controlplane.node.internal;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.host.ArchivedLog;
 import dev.highlander.host.HostProgram;
+import dev.highlander.io.FileTree;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;

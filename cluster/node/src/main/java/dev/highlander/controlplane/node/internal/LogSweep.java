@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.node.internal;
 
-import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.internal;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.host.ArchivedLog;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.logs;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.node.internal.LogFiles;
+import dev.highlander.io.AtomicFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -252,12 +252,8 @@ public final class LogWriter implements AutoCloseable {
     }
 
     private void writeCursor(Cursor next) throws IOException {
-        Path temporary = cursorDirectory.resolve(CURSOR + ".new");
-        Files.writeString(temporary,
-                next.file() + " " + next.length() + " " + next.output() + " " + next.error() + "\n",
-                StandardCharsets.US_ASCII);
-        Files.move(temporary, cursorDirectory.resolve(CURSOR), StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.write(cursorDirectory.resolve(CURSOR),
+                next.file() + " " + next.length() + " " + next.output() + " " + next.error() + "\n");
         cursor = next;
     }
 }

@@ -1,16 +1,14 @@
 package dev.highlander.controlplane.node.runtime;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.files.MemoryDirectory;
+import dev.highlander.io.AtomicFile;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -73,20 +71,10 @@ public final class PodFolders {
             return known.get();
         }
         Files.createDirectories(pod(pod.uid()));
-        Path temporary = pod(pod.uid()).resolve("pod.json.new");
         byte[] bytes = JSON
                 .writeValueAsBytes(new Stored(pod.namespace(), pod.name(), pod.epoch(), pod.grace().toMillis(),
                         pod.startTime().toEpochMilli()));
-        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                file.write(buffer);
-            }
-            file.force(true);
-        }
-        Files.move(temporary, pod(pod.uid()).resolve("pod.json"), StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.writeSynced(pod(pod.uid()).resolve("pod.json"), bytes);
         return pod;
     }
 

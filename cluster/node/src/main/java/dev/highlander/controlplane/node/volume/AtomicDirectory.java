@@ -1,25 +1,25 @@
 package dev.highlander.controlplane.node.volume;
 
+import dev.highlander.controlplane.node.volume.Projection.ProjectedFile;
+import dev.highlander.io.FileTree;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import java.util.Arrays;
-import java.util.List;
-import java.util.stream.Stream;
-import dev.highlander.controlplane.node.files.FileTree;
-import dev.highlander.controlplane.node.volume.Projection.ProjectedFile;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A directory whose files are updated atomically. Each version is a subdirectory, {@code ..data} links to the newest,

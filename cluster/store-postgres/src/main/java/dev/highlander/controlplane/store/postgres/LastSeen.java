@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.store.postgres;
 
 import dev.highlander.controlplane.store.Revision;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -75,10 +75,7 @@ final class LastSeen {
             return;
         }
         try {
-            Path next = file.resolveSibling(file.getFileName() + ".new");
-            Files.writeString(next, position.revision().value() + " " + position.batch() + "\n",
-                    StandardCharsets.US_ASCII);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.write(file, position.revision().value() + " " + position.batch() + "\n");
             written = position;
             writtenAt = clock.getAsLong();
             failing = false;

@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.store.postgres;
 
 import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.io.FileText;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
 import dev.highlander.postgres.internal.Database;
 import dev.highlander.postgres.internal.SqlErrors;
-import dev.highlander.tls.FileText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -1,13 +1,10 @@
 package dev.highlander.bench.election.server;
 
 import dev.highlander.bench.election.AtExit;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +43,9 @@ public final class TemporaryFolder implements AutoCloseable {
     }
 
     private void remove() {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(path)) {
-            List<Path> deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path each : deepestFirst) {
-                Files.deleteIfExists(each);
-            }
-        } catch (IOException | UncheckedIOException e) {
+        try {
+            FileTree.delete(path);
+        } catch (IOException e) {
             LOG.warn("event=folder-left path={}", path, e);
         }
     }

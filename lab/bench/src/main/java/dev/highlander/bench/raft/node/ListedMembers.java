@@ -1,12 +1,12 @@
 package dev.highlander.bench.raft.node;
 
+import dev.highlander.io.AtomicFile;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.membership.Discovery;
 import dev.highlander.ownership.raft.membership.Founding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,9 +20,7 @@ import java.util.stream.Collectors;
 public record ListedMembers(Path file, RaftMember first) implements Discovery {
     /** Replaces the file. */
     public static void write(Path file, List<RaftMember> members) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
-        Files.writeString(next, members.stream().map(RaftMember::toString).collect(Collectors.joining("\n")));
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.write(file, members.stream().map(RaftMember::toString).collect(Collectors.joining("\n")));
     }
 
     @Override

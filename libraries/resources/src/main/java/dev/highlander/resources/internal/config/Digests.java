@@ -1,9 +1,8 @@
 package dev.highlander.resources.internal.config;
 
+import dev.highlander.io.Hashes;
 import dev.highlander.resources.document.Value;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +18,7 @@ public final class Digests {
     }
 
     public static String of(byte[] content) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Hashes.sha256(content), 0, 8);
     }
 
     /**

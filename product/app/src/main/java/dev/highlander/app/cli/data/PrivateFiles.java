@@ -1,10 +1,9 @@
 package dev.highlander.app.cli.data;
 
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /** Writes files that only their owner can read. */
@@ -16,13 +15,6 @@ public final class PrivateFiles {
         if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content)) {
             return;
         }
-        // A temporary file has the mode 0600.
-        Path next = Files.createTempFile(file.toAbsolutePath().getParent(), "." + file.getFileName(), ".tmp");
-        try {
-            Files.write(next, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(next);
-        }
+        AtomicFile.writePrivate(file, content);
     }
 }

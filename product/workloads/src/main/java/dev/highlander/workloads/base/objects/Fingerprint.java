@@ -1,12 +1,10 @@
 package dev.highlander.workloads.base.objects;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import dev.highlander.io.Hashes;
 
 /**
  * A digest of the rendered objects, without the renderer's identity. Comparing digests needs no knowledge of the API server's
@@ -26,11 +24,9 @@ final class Fingerprint {
         }
         try {
             // A tree keeps the order of insertion; going through plain maps sorts it.
-            byte[] text = CANONICAL.writeValueAsString(CANONICAL.convertValue(tree, Object.class))
-                    .getBytes(StandardCharsets.UTF_8);
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text);
-            return HexFormat.of().formatHex(digest, 0, BYTES);
-        } catch (NoSuchAlgorithmException | com.fasterxml.jackson.core.JsonProcessingException e) {
+            String text = CANONICAL.writeValueAsString(CANONICAL.convertValue(tree, Object.class));
+            return Hashes.shortSha256(text, BYTES);
+        } catch (JsonProcessingException e) {
             throw new IllegalStateException("cannot compute the fingerprint", e);
         }
     }

@@ -1,11 +1,9 @@
 package dev.highlander.workloads.guard.storage;
 
+import dev.highlander.io.Hashes;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.Volume;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Function;
@@ -76,12 +74,7 @@ public record CsiVolume(String driver, String handle) {
 
     /** The name of its VolumeAttachment, as {@code getAttachmentName} in Kubernetes' CSI plugin derives it. */
     public String attachmentName(String node) {
-        try {
-            return "csi-" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
-                    .digest((handle + driver + node).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+        return "csi-" + HexFormat.of().formatHex(Hashes.sha256(handle + driver + node));
     }
 
     private static <T> Optional<CsiVolume> inTree(String driver, @Nullable T source, Function<T, String> handle) {

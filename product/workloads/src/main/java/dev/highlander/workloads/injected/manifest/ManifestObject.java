@@ -6,15 +6,12 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.highlander.io.Hashes;
 import dev.highlander.workloads.guard.pod.GuardSettings;
 import dev.highlander.workloads.guard.pod.GuardedPod;
 import dev.highlander.workloads.guard.pod.InjectedMarks;
 import dev.highlander.workloads.guard.pod.OrdinalLeases;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -159,12 +156,7 @@ public final class ManifestObject {
 
     /** Eight hexadecimal digits that change with a node's content. */
     static String digest(JsonNode node) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
-                    .digest(KubectlYaml.write(node).getBytes(StandardCharsets.UTF_8)), 0, 4);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Hashes.shortSha256(KubectlYaml.write(node), 4);
     }
 
     /** A JSON pointer as messages name a field. */

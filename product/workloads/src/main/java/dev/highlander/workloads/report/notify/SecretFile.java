@@ -1,6 +1,6 @@
 package dev.highlander.workloads.report.notify;
 
-import dev.highlander.tls.FileText;
+import dev.highlander.io.FileText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,11 +1,10 @@
 package dev.highlander.controlplane.node.runtime.docker;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.io.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -54,10 +53,6 @@ final class ImageArchive {
     }
 
     private static String digest(byte[] layer) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(layer));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Hashes.sha256(layer));
     }
 }

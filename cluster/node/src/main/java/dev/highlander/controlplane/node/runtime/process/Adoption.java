@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

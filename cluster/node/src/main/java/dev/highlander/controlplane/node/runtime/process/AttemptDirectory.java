@@ -5,13 +5,13 @@ import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -293,9 +293,7 @@ record AttemptDirectory(Attempt attempt, Path path, UnsavedEndings unsaved) {
     }
 
     void end(Ending ending) throws IOException {
-        Path temporary = file("ended.new");
-        Files.write(temporary, JSON.writeValueAsBytes(ending));
-        Files.move(temporary, file("ended"), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.write(file("ended"), JSON.writeValueAsBytes(ending));
         unsaved.remove(attempt);
     }
 

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.internal.HostOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Execution;
@@ -8,6 +7,7 @@ import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.host.HostProgram;
 import dev.highlander.host.HostSignal;
+import dev.highlander.io.FileTree;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

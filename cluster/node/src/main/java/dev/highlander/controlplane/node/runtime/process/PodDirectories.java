@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.PodFolders;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.io.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.PodFolders;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.io.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -10,7 +11,6 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -69,9 +69,7 @@ record PodNetworkNamespaces(PodFolders folders) {
     void open(PodUid pod, AddressRange range) throws IOException, InterruptedException {
         if (of(pod).isEmpty()) {
             release(pod);
-            Path draft = Files.writeString(folders.pod(pod).resolve(".address"),
-                    NetworkNamespace.of(pod).create(range));
-            Files.move(draft, addressFile(pod), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(addressFile(pod), NetworkNamespace.of(pod).create(range));
         }
     }
 

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.NodeOptions;
-import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Console;
@@ -24,6 +23,7 @@ import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.RuntimeContract;
 import dev.highlander.controlplane.node.runtime.Sharing;
+import dev.highlander.io.FileTree;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.testsupport.SystemMessages;

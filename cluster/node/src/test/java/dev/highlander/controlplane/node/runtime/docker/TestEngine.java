@@ -3,7 +3,7 @@ package dev.highlander.controlplane.node.runtime.docker;
 import static org.awaitility.Awaitility.await;
 
 import com.github.dockerjava.api.DockerClient;
-import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.io.FileTree;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package dev.highlander.tls;
+package dev.highlander.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

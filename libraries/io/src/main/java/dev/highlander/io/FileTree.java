@@ -1,4 +1,4 @@
-package dev.highlander.controlplane.node.files;
+package dev.highlander.io;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

@@ -1,4 +1,4 @@
-package dev.highlander.tls;
+package dev.highlander.io;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,9 +22,14 @@ public final class FileText {
 
     /** The text of a file's content. */
     public static String decode(byte[] content) {
+        return withoutByteOrderMark(decodeKeepingUtf8Mark(content));
+    }
+
+    /** The same, but a mark in UTF-8 stays. Stored digests of YAML files include it. */
+    public static String decodeKeepingUtf8Mark(byte[] content) {
         int mark = content.length < 2 ? 0 : ((content[0] & 0xFF) << 8) | (content[1] & 0xFF);
         boolean isUtf16 = mark == 0xFEFF || mark == 0xFFFE;
-        return withoutByteOrderMark(new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+        return new String(content, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
     }
 
     /** For a text that is decoded already. */
