@@ -8,7 +8,9 @@ import dev.highlander.controlplane.node.network.PodNetwork;
 import dev.highlander.controlplane.node.probe.Hooks;
 import dev.highlander.controlplane.node.probe.Prober;
 import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ContainerState;
 import dev.highlander.controlplane.node.runtime.GateOptions;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
@@ -32,6 +34,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,11 +74,13 @@ class StartAndGiveBackTest {
     private final Map<PodUid, Pod> cache = new HashMap<>();
     private final String name = "pod-" + UUID.randomUUID();
     private final RecordedLocks locks = new RecordedLocks();
+    private final List<Object> killedForLostLock = new ArrayList<>();
     private final Path directory;
     private PodReconciler node;
     private Callable<?> beforeStart = () -> true;
     private boolean held;
     private boolean holdsTermination;
+    private boolean wasStopped;
     private int starts;
 
     StartAndGiveBackTest(@TempDir Path directory) throws IOException {
@@ -439,6 +444,70 @@ class StartAndGiveBackTest {
     }
 
     @Test
+    void aShutdownReleasesTheLockOfAProgramThatHasEnded() throws Exception {
+        reconcile(create(locked("Always")));
+        containers.terminate(new Attempt(uid(stored()), "main", 0));
+
+        node.reportOnly(uid(stored()));
+
+        assertThat(locks.calls).last().asString().startsWith("release");
+    }
+
+    @Test
+    void aPodThatIsGivenBackReleasesItsLock() throws Exception {
+        failStarts(MachineFaults.refusal(new IOException("cannot fork")));
+        reconcile(create(locked("Always")));
+
+        reconcile(annotate(StartClaim.GIVE_BACK, "true"));
+
+        assertThat(stored()).matches(StartClaim::isGivenBack);
+        assertThat(locks.calls).last().asString().startsWith("release STOPPED");
+    }
+
+    @Test
+    void theNextProcessReleasesTheLockOfAPodThatHasEnded() throws Exception {
+        reconcile(create(locked("Never")));
+        containers.kill(new Attempt(uid(stored()), "main", 0));
+        reconcile(stored());
+        locks.calls.clear();
+        node = newProcess();
+
+        reconcile(stored());
+
+        assertThat(locks.calls).containsExactly("release FAILED in phase Failed");
+    }
+
+    /** A lock that says {@code COMPLETED} keeps every other server from running that time. */
+    @ParameterizedTest
+    @CsvSource({"0, false, COMPLETED", "0, true, STOPPED", "1, false, FAILED", "143, true, STOPPED",
+        "213, true, LEASE_LOST"})
+    void onlyAnExitWithZeroThatNobodyAskedForCompletesALock(int code, boolean stopped, ProgramLocks.Ending ending)
+            throws Exception {
+        Pod pod = create(locked("Never"));
+        reconcile(pod);
+        wasStopped = stopped;
+        Instant now = time.clock().instant();
+        ContainerState exit = new ContainerState.Exited(new Attempt(uid(pod), "main", 0), 0, "", now, now, code, "",
+                "");
+
+        new PodLocks(locks, runtime, time.clock()).release(uid(pod),
+                Map.of("main", new ContainerHistory(exit, Optional.empty())));
+
+        assertThat(locks.calls).last().asString().startsWith("release " + ending);
+    }
+
+    @Test
+    void aProgramThatLosesItsLockIsKilled() throws Exception {
+        Pod pod = create(locked("Always"));
+        reconcile(pod);
+        new PodLocks(locks, runtime, time.clock()).killOnLoss();
+
+        locks.onLoss.accept(uid(pod));
+
+        assertThat(killedForLostLock).containsExactly(new Attempt(uid(pod), "main", 0));
+    }
+
+    @Test
     void aPodWithTheGuardOfTheLastReleaseIsGivenBack() throws Exception {
         reconcile(create(run().editSpec().addToNodeSelector(HostProgram.NODE_LABEL, "true")
                 .addToNodeSelector(HostProgram.FAILOVER_NODE_LABEL, "true").addNewInitContainer()
@@ -453,6 +522,7 @@ class StartAndGiveBackTest {
     private final class RecordedLocks implements ProgramLocks {
         final List<String> calls = new ArrayList<>();
         Result result = new Result.Taken(7, new GateOptions.ServerEpoch(Path.of("/"), 1, Duration.ofSeconds(15)));
+        Consumer<PodUid> onLoss = _ -> {};
         private boolean taken;
 
         @Override
@@ -475,7 +545,9 @@ class StartAndGiveBackTest {
         }
 
         @Override
-        public void onLoss(Consumer<PodUid> kill) {}
+        public void onLoss(Consumer<PodUid> kill) {
+            onLoss = kill;
+        }
     }
 
     private PodBuilder locked(String restartPolicy) {
@@ -512,6 +584,8 @@ class StartAndGiveBackTest {
         }
         return switch (method.getName()) {
             case "runsHostPrograms" -> true;
+            case "wasStopped" -> wasStopped;
+            case "killForLostLock" -> killedForLostLock.add(arguments[0]);
             case "terminate" -> holdsTermination ? null : method.invoke(containers, arguments);
             default -> method.invoke(containers, arguments);
         };

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Batches reach a replica in any order, more than once, and from a log that has diverged. */
 class ReplicaTest {
     private final UUID start = UUID.randomUUID();
-    private final Replica replica = new Replica(new Timeline(Root.EMPTY, StoreOptions.defaults()), start);
+    private final Timeline timeline = new Timeline(Root.EMPTY, StoreOptions.defaults());
+    private final Replica replica = new Replica(timeline, start);
 
     @Test
     void aBatchIsAppliedOnceAndOnlyAfterItsPredecessor() {
@@ -75,6 +76,43 @@ class ReplicaTest {
                 new Position(new Revision(9), UUID.randomUUID())), lost);
 
         assertThat(own.isOutcomeUnknown()).isEqualTo(!lost);
+    }
+
+    @Test
+    void itsOwnBatchIsAppliedFromMemoryAndCompleted() {
+        Batch own = creating("a");
+        replica.expect(own);
+
+        LogRow withoutPayload = new LogRow(1, 1, own.id(), start, own.format(), null, null);
+        assertThat(replica.offer(withoutPayload)).isEqualTo(Replica.OfferResult.APPLIED);
+
+        assertThat(own.committed()).isNotNull();
+        assertThat(replica.state().root().get(key("default", "a"))).isNotNull();
+    }
+
+    @Test
+    void noWatchResumesFromBeforeALeap() {
+        LogRow first = row(1, creating("a"), start);
+        LogRow leap = new LogRow(1000, 0, UUID.randomUUID(), first.batch(), first.format(), null, new byte[0]);
+        assertThat(replica.offer(first)).isEqualTo(Replica.OfferResult.APPLIED);
+        assertThat(replica.after(replica.state(), leap).root().revision()).isEqualTo(new Revision(1000));
+
+        assertThat(replica.offer(leap)).isEqualTo(Replica.OfferResult.APPLIED);
+
+        assertThat(timeline.oldest()).isEqualTo(new Revision(1000));
+        assertThat(timeline.newest().get(key("default", "a"))).isNotNull();
+    }
+
+    @Test
+    void aReloadReplacesTheStateAndItsHistory() {
+        assertThat(replica.offer(row(1, creating("a"), start))).isEqualTo(Replica.OfferResult.APPLIED);
+        Replica.State reloaded = new Replica.State(new Root(new Revision(9), Root.EMPTY.tree(), 0),
+                new Position(new Revision(9), UUID.randomUUID()));
+
+        replica.restart(reloaded, false);
+
+        assertThat(replica.state()).isEqualTo(reloaded);
+        assertThat(timeline.oldest()).isEqualTo(new Revision(9));
     }
 
     private Batch creating(String name) {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Host programs as real processes. Each script starts in a directory of the test, and writes the PIDs of its children there. */
 @Tag("integration")
@@ -288,6 +289,35 @@ class HostProgramsTest {
         try (Execution _ = runtime.exec(attempt, List.of("sh", "-c", ": >hooked; sleep 300; true"))) {
             assertThat(exit().message()).isEmpty();
         }
+    }
+
+    @Test
+    void aProgramThatHasLostItsLockGetsNoGracePeriod() throws Exception {
+        runtime.start(script(Mode.PROCESS, "trap '' TERM; echo $$ >worker.pid; exec sleep 300").build());
+        assertThat(isAlive("worker")).isTrue();
+
+        runtime.killForLostLock(attempt);
+
+        assertThat(exit().exitCode()).isEqualTo(213);
+        assertThat(isAlive("worker")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anExitWithZeroTellsWhetherTheProgramWasStopped(boolean stopped) throws Exception {
+        runtime.start(
+                script(Mode.PROCESS, "trap 'exit 0' TERM; echo $$ >worker.pid; until [ -e done ]; do sleep 0.05; done")
+                        .build());
+        assertThat(isAlive("worker")).isTrue();
+
+        if (stopped) {
+            runtime.terminate(attempt);
+        } else {
+            Files.createFile(directory.resolve("done"));
+        }
+
+        assertThat(exit().exitCode()).isZero();
+        assertThat(runtime.wasStopped(attempt)).isEqualTo(stopped);
     }
 
     @Test
