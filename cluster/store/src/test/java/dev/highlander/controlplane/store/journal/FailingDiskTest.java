@@ -18,6 +18,7 @@ import dev.highlander.controlplane.store.StoreObserver;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.Watch;
 import dev.highlander.controlplane.store.contract.Samples;
+import dev.highlander.controlplane.store.timeline.Timeline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +122,36 @@ class FailingDiskTest {
         try (Store again = JournalStore.open(volume.afterPowerFailure(new Random(1)), StoreOptions.defaults())) {
             assertThat(names(again.view().range(ALL))).containsExactly("a", "b", "c");
         }
+    }
+
+    @Test
+    void aRefusedWriteDoesNotComeBackAfterAPowerFailure() throws Exception {
+        try (Store store = open(StoreOptions.defaults())) {
+            add(store, key("default", "a"));
+            volume.failOnceAfter(1); // the write succeeds, and its sync fails
+            assertRefused(store, "b");
+
+            Random random = new Random(1);
+            for (int failure = 0; failure < 500; failure++) {
+                Timeline found = Recovery.run(volume.afterPowerFailure(random), StoreOptions.defaults()).timeline();
+                assertThat(found.newest().revision()).isEqualTo(new Revision(1));
+            }
+        }
+    }
+
+    /** The cached pages of such a file may differ from the disk. */
+    @Test
+    void noFurtherWriteGoesToAFileWhoseSyncHasFailed() throws Exception {
+        try (Store store = open(StoreOptions.defaults())) {
+            add(store, key("default", "a"));
+            volume.failOnceAfter(1);
+            assertRefused(store, "b");
+
+            add(store, key("default", "c"));
+        }
+
+        assertThat(SnapshotTaker.revisions(volume.names(), FileHeader.Kind.SEGMENT))
+                .containsExactly(new Revision(1), new Revision(2));
     }
 
     private static void assertRefused(Store store, String name) {

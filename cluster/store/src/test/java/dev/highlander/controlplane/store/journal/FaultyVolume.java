@@ -28,6 +28,7 @@ final class FaultyVolume implements Volume {
     private int untilFailure = -1;
 
     private boolean failed;
+    private boolean failsOnce;
     private int operations;
 
     /** A file's visible content, durable content and unsynced writes. */
@@ -61,6 +62,13 @@ final class FaultyVolume implements Volume {
     synchronized void failAfter(int count) {
         untilFailure = count;
         failed = false;
+        failsOnce = false;
+    }
+
+    /** Fails only the operation that follows the next {@code count}. */
+    synchronized void failOnceAfter(int count) {
+        failAfter(count);
+        failsOnce = true;
     }
 
     /** Simulates Linux after a failed fsync: unsynced data stays readable, but no later fsync writes it. */
@@ -76,7 +84,8 @@ final class FaultyVolume implements Volume {
     private void operate() throws IOException {
         operations++;
         if (failed || untilFailure == 0) {
-            failed = true;
+            failed = !failsOnce;
+            untilFailure = -1;
             throw new IOException("No space left on device (as if)");
         }
         untilFailure--;
