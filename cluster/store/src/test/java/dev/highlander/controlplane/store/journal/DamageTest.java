@@ -169,6 +169,26 @@ class DamageTest {
     }
 
     @Test
+    void aCheckReportsDamageIfNoSnapshotIsWholeEvenIfTheJournalIs() throws Exception {
+        String snapshot = FileHeader.Kind.SNAPSHOT.fileName(new Revision(2));
+        volume.replace(snapshot, new byte[100]);
+
+        assertThat(JournalReader.read(volume).damage()).contains(snapshot);
+    }
+
+    @Test
+    void anOperatorsCopiesInTheDirectoryAreNeitherReadNorDeleted() throws Exception {
+        List<String> copies = List.of(FIRST + ".bak", FIRST.replace(".log", "-1.log"), FIRST.replace(".log", ".old"),
+                FIRST.replace("journal", "archive"), FIRST.replace("0001", "copy"));
+        copies.forEach(name -> volume.replace(name, new byte[100]));
+
+        write(200);
+
+        world.assertFound(CrashWorld.start(volume), "beside copies");
+        assertThat(volume.names()).containsAll(copies);
+    }
+
+    @Test
     void theJournalReachesBackToTheOlderSnapshotAtAnyTime() throws Exception {
         Random random = new Random(6);
         int passedOver = 0;

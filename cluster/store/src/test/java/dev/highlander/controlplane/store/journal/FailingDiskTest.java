@@ -154,6 +154,23 @@ class FailingDiskTest {
                 .containsExactly(new Revision(1), new Revision(2));
     }
 
+    @Test
+    void aStartSyncsTheNameOfAFileThatAFailedStartHasLeft() throws Exception {
+        volume.failOnceAfter(5); // the directory is synced, and the first file created, written, synced and renamed
+        assertThatThrownBy(() -> open(StoreOptions.defaults())).hasMessageContaining("No space left");
+        assertThat(volume.names()).containsExactly(FileHeader.Kind.SEGMENT.fileName(new Revision(1)));
+        try (Store store = open(StoreOptions.defaults())) {
+            add(store, key("default", "a"));
+        }
+
+        Random random = new Random(1);
+        for (int failure = 0; failure < 10; failure++) {
+            try (Store again = JournalStore.open(volume.afterPowerFailure(random), StoreOptions.defaults())) {
+                assertThat(names(again.view().range(ALL))).containsExactly("a");
+            }
+        }
+    }
+
     private static void assertRefused(Store store, String name) {
         assertThatThrownBy(() -> store.commit(Change.create(key("default", name), document(name))).get(60, SECONDS))
                 .isInstanceOf(ExecutionException.class)
