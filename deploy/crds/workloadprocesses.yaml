@@ -3947,7 +3947,7 @@ spec:
                     in a row.
                 stopAsGroup:
                   type: boolean
-                  description: Whether all of a host program's processes get its stop signal at once; false by default.
+                  description: Whether a host program's whole process group gets its stop signal at once; false by default.
                 stdin:
                   type: boolean
                   description: Whether a host program's standard input stays open, and empty; by default it is /dev/null.

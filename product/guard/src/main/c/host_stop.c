@@ -1,6 +1,7 @@
 // The rules for stopping a host program. No process gets the stop signal twice.
 //
-// 1. With --stop-as-group, and in a run that is stopped by SIGTERM, all processes get it at once.
+// 1. In a run that is stopped by SIGTERM, all processes get it at once. With --stop-as-group the command's process group does,
+//    and the other rules apply to the rest. So a task that has left the group, as rq's do, can finish.
 // 2. In a process that is stopped by SIGTERM, the command gets it first, and rule 3 applies once the command has exited.
 // 3. Otherwise it descends through shells, because a waiting shell can survive SIGINT and SIGQUIT. It ends at each other program,
 //    whose children get it only after its exit. So a pool behind a start script can finish its tasks. What a shell starts
@@ -129,14 +130,23 @@ static void continue_if_paused(pid_t pid) {
     }
 }
 
+static void signal_if_in_group(pid_t pid) {
+    if (pid == command || getpgid(pid) == command) {
+        signal_once(pid);
+    }
+}
+
 void stop_advance(bool command_has_exited) {
     bool is_first = !has_begun, is_term = options->stop_signal == SIGTERM;
     has_begun = true;
-    if (options->stop_as_group || (is_term && options->mode != MODE_PROCESS)) {
+    if (is_term && options->mode != MODE_PROCESS) {
         if (is_first) {
             stop_signal_rest();
         }
         return;
+    }
+    if (options->stop_as_group && is_first) {
+        visit_program(signal_if_in_group);
     }
     if (is_term && !command_has_exited) {
         signal_once(command);

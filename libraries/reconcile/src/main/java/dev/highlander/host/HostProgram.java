@@ -33,7 +33,7 @@ public record HostProgram(Mode mode, String user, String envFile, HostSignal sto
     public static final String LEASE_NODE_LABEL = "highlander.plexobject.io/server-lease";
     /** What the nodes and pods of 0.10.0 have instead. Fingerprints are taken with this label, so that they stay the same. */
     public static final String FAILOVER_NODE_LABEL = "highlander.plexobject.io/host-failover";
-    /** Annotation with the value {@code true}: all of the program's processes get its stop signal at once. */
+    /** Annotation with the value {@code true}: the program's process group gets its stop signal at once. */
     public static final String STOP_AS_GROUP = "highlander.plexobject.io/stop-as-group";
     /** Annotation with the value {@code true}: the program's standard input stays open, and is empty. */
     public static final String STDIN = "highlander.plexobject.io/stdin";

@@ -17,7 +17,7 @@ public record ProcessSpec(@Inline PodTemplate template,
         @Field(doc = "What happens when its node is unreachable: wait for the node, or replace the pod, which runs it twice if the node was only partitioned.", byDefault = "wait") NodeLossPolicy nodeLossPolicy,
         @Field(doc = "Whether a host program that has completed starts again after its server has rebooted, like cron's @reboot; false by default.") Optional<Boolean> startAtBoot,
         @Field(doc = "A fixed pause before each restart, of at least 1s. By default the pause grows with each failure in a row.", format = Format.DURATION) Optional<Duration> restartDelay,
-        @Field(doc = "Whether all of a host program's processes get its stop signal at once; false by default.") Optional<Boolean> stopAsGroup,
+        @Field(doc = "Whether a host program's whole process group gets its stop signal at once; false by default.") Optional<Boolean> stopAsGroup,
         @Field(doc = "Whether a host program's standard input stays open, and empty; by default it is /dev/null.") Optional<Boolean> stdin,
         @Field(doc = "How many `copies` may be down while they are replaced: a number or a percentage. By default one, and a quarter once that one works.", format = Format.COUNT_OR_PERCENT, inCustomResource = false) Optional<String> maxUnavailable)
         implements

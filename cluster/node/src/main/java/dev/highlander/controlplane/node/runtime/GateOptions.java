@@ -8,7 +8,7 @@ import java.util.Optional;
  * What the gate of a host program needs beside its command.
  *
  * @param grace the time that the program has after a stop which the gate itself begins
- * @param stopAsGroup whether all processes get the stop signal at once
+ * @param stopAsGroup whether the command's process group gets the stop signal at once
  * @param openInput whether the standard input stays open, instead of being {@code /dev/null}
  * @param epoch under which the program's lock was taken; empty for a program without a lock
  */

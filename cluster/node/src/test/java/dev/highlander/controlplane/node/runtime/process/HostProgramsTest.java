@@ -210,7 +210,7 @@ class HostProgramsTest {
     }
 
     @Test
-    void withStopAsGroupAllProcessesGetTheSignalAtOnce() throws Exception {
+    void withStopAsGroupTheWholeProcessGroupGetsTheSignalAtOnce() throws Exception {
         runtime.start(script(Mode.PROCESS, "trap : TERM; " + WORKER + "; true")
                 .gate(new GateOptions(Duration.ofHours(1), true, false, Optional.empty())).build());
         assertThat(isAlive("worker")).isTrue();
@@ -218,6 +218,23 @@ class HostProgramsTest {
         runtime.terminate(attempt, Duration.ofHours(1));
 
         assertThat(exit().exitCode()).isZero();
+        assertThat(directory.resolve("steps")).hasContent("TERM");
+    }
+
+    @Test
+    void withStopAsGroupATaskInAGroupOfItsOwnGetsTheSignalOnlyAfterItsParent() throws Exception {
+        runtime.start(script(Mode.PROCESS,
+                "trap ': >signalled' TERM; setsid " + WORKER + " & until [ -e go ]; do sleep 0.05; done")
+                .gate(new GateOptions(Duration.ofHours(1), true, false, Optional.empty())).build());
+        assertThat(isAlive("worker")).isTrue();
+
+        runtime.terminate(attempt, Duration.ofHours(1));
+        await().until(() -> Files.exists(directory.resolve("signalled")));
+        assertThat(runtime.awaitExit(attempt, Duration.ofMillis(500))).isFalse();
+        assertThat(directory.resolve("steps")).doesNotExist();
+
+        Files.createFile(directory.resolve("go"));
+        ContainerState.Exited _ = exit();
         assertThat(directory.resolve("steps")).hasContent("TERM");
     }
 
