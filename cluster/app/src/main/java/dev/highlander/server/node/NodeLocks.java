@@ -1,6 +1,6 @@
 package dev.highlander.server.node;
-import static dev.highlander.host.ProgramLock.LEASES;
 
+import static dev.highlander.host.ProgramLock.LEASES;
 import static java.util.Objects.requireNonNull;
 
 import dev.highlander.controlplane.node.ProgramLocks;

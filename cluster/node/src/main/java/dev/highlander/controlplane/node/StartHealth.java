@@ -1,4 +1,5 @@
 package dev.highlander.controlplane.node;
+
 import static dev.highlander.host.ProgramLock.LEASES;
 
 import dev.highlander.controlplane.node.runtime.internal.MachineFaults;

@@ -1,11 +1,11 @@
 package dev.highlander.controlplane.scheduler;
-import dev.highlander.testkit.ManualTime;
 
 import static dev.highlander.controlplane.scheduler.World.cpu;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;

@@ -1,5 +1,4 @@
 package dev.highlander.guard.server;
-import dev.highlander.ownership.time.SystemTime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import dev.highlander.guard.lease.GuardLease.Outcome;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.server.ServerGuard.Epoch;
+import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,9 @@
 package dev.highlander.workloads.process;
-import dev.highlander.host.HostProgram;
-import dev.highlander.host.ContainerWait;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
-import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.host.ContainerWait;
+import dev.highlander.host.HostProgram;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
@@ -26,6 +24,8 @@ import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
 import dev.highlander.workloads.pipeline.plan.Turn;
 import dev.highlander.workloads.pipeline.render.Renderer;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;

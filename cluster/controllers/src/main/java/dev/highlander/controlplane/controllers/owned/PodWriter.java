@@ -1,10 +1,10 @@
 package dev.highlander.controlplane.controllers.owned;
-import dev.highlander.host.ProgramRef;
 
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.host.HostProgram;
+import dev.highlander.host.ProgramRef;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Expectations;

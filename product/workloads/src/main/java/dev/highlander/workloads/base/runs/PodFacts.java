@@ -1,5 +1,4 @@
 package dev.highlander.workloads.base.runs;
-import java.util.regex.Pattern;
 
 import dev.highlander.host.ContainerWait;
 import dev.highlander.host.HostProgram;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
