@@ -353,14 +353,49 @@ class SavedWorkloadsTest {
     void aServerWithoutFilesNeitherSavesNorDeploys() throws IOException {
         twoServersWith("old").endTerm();
         Files.delete(folder.resolve("one/up.d/shop.yaml"));
-        SharedWorkloads bare = new SharedWorkloads(client,
-                new SharedWorkloads.Server("one", folder.resolve("one"), false, ZoneOffset.UTC), load("one"), time,
-                time.clock());
+        SharedWorkloads bare = startWithoutFiles("one");
 
         assertThat(bare.beginTerm()).isTrue();
         assertThatThrownBy(() -> bare.deploy(Set.of("shop.yaml"), true, false))
                 .hasMessageContaining("started without --config");
         assertThat(names(start("two"))).containsExactly("old");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"without --config", "from the fallback copy"})
+    void outdatedFilesDoNotWinWhileTheOnlyCurrentServerRunsWithoutItsOwn(String how) throws IOException {
+        SharedWorkloads one = twoServersWith("old");
+        new AcceptedConfig(folder.resolve("one")).save(load("one"));
+        assertThat(deploy(one, "one", "shop.yaml", "new")).isEmpty();
+
+        if (how.equals("without --config")) {
+            startWithoutFiles("one");
+        } else {
+            write("one", "shop.yaml", "NOT_A_NAME");
+            start("one");
+        }
+
+        assertThat(names(start("two"))).containsExactly("new");
+    }
+
+    @Test
+    void aServerThatNeverHadFilesKeepsNoWorkloadFromBeingRemoved() throws IOException {
+        write("three", "shop.yaml", "unused");
+        client.resource(node("three")).create();
+        startWithoutFiles("three");
+
+        assertThat(twoServersWith("old").current().prune()).isTrue();
+    }
+
+    @Test
+    void whileNothingIsSavedAStandbyFollowsItsOwnFiles() throws IOException {
+        write("one", "shop.yaml", "old");
+        SharedWorkloads one = start("one");
+
+        assertThat(deploy(one, "one", "shop.yaml", "new")).contains("no server with the same files leads");
+
+        assertThat(names(one)).containsExactly("new");
+        assertThat(one.savedFiles()).isEmpty();
     }
 
     @Test
@@ -434,6 +469,12 @@ class SavedWorkloadsTest {
         }
         return new SharedWorkloads(client,
                 new SharedWorkloads.Server(server, folder.resolve(server), true, zone), load(server), time,
+                time.clock());
+    }
+
+    private SharedWorkloads startWithoutFiles(String server) {
+        return new SharedWorkloads(client,
+                new SharedWorkloads.Server(server, folder.resolve(server), false, ZoneOffset.UTC), load(server), time,
                 time.clock());
     }
 
