@@ -116,6 +116,25 @@ class InfrastructureTest {
         }
     }
 
+    /** The waits that follow the append's own are those of its confirmations. */
+    @Test
+    void aWriteIsNotAcknowledgedHoweverManyOfItsWaitsAreCancelled() throws Exception {
+        String database = server.database();
+        try (Store store = server.open(database, config -> config.answerTimeout(LONG).patience(LONG),
+                StoreOptions.defaults())) {
+            CompletableFuture<Outcome> write;
+            try (AbsentStandby standby = new AbsentStandby(server)) {
+                write = create(store, "a");
+                for (int cancellation = 0; cancellation < 4; cancellation++) {
+                    standby.interrupt(database, "pg_cancel_backend");
+                    await().atMost(LONG).until(() -> write.isDone() || standby.waiting(database) > 0);
+                    assertThat(write).isNotDone();
+                }
+            }
+            assertThat(write.get(60, TimeUnit.SECONDS)).isInstanceOf(Outcome.Committed.class);
+        }
+    }
+
     @Test
     @Tag("long")
     void twoServersWorkBehindPgBouncerInASchemaOfTheSearchPath(@TempDir Path folder) throws Exception {
