@@ -162,6 +162,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Narayana needs 3.6 but does not declare it, and Hibernate brings 3.5. -->
+      <groupId>org.jboss.logging</groupId>
+      <artifactId>jboss-logging</artifactId>
+      <version>3.6.3.Final</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.jboss</groupId>
       <artifactId>jboss-transaction-spi</artifactId>
       <version>8.0.0.Final</version>
