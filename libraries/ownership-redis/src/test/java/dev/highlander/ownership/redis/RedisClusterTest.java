@@ -16,6 +16,8 @@ import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.ScanIterator;
+import io.lettuce.core.ScanArgs;
+import io.lettuce.core.ScanIterator;
 import io.lettuce.core.cluster.SlotHash;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -203,7 +205,9 @@ class RedisClusterTest extends LeaseStoreContract {
         RedisServer replica = nodes.get(3);
         await().atMost(LONG).until(() -> {
             Waiting.get(store.advance(nameIn(2), new Epoch(1)));
-            return !nodes.get(2).raw(raw -> raw.keys("highlander-replicas:*")).isEmpty();
+            // keys() has another signature in Lettuce 6.
+            return nodes.get(2)
+                    .raw(raw -> ScanIterator.scan(raw, ScanArgs.Builder.matches("highlander-replicas:*")).hasNext());
         });
         try (RedisLeaseStore later = RedisLeaseStore
                 .open(RedisLeaseStoreConfig.builder(uri()).commandTimeout(Duration.ofSeconds(3)).build(), time)) {
