@@ -16,8 +16,6 @@ import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.KillArgs;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.ScanIterator;
-import io.lettuce.core.ScanArgs;
-import io.lettuce.core.ScanIterator;
 import io.lettuce.core.cluster.SlotHash;
 import java.nio.file.Path;
 import java.time.Duration;
