@@ -2,10 +2,12 @@ package dev.highlander.workloads.controller;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.base.api.ApiReader;
 import dev.highlander.workloads.base.objects.MarkedObject;
 import dev.highlander.workloads.base.objects.Marks;
+import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.base.objects.Progress;
 import dev.highlander.workloads.base.reasons.Reason;
 import dev.highlander.workloads.base.runs.PodFacts;
@@ -17,6 +19,7 @@ import dev.highlander.workloads.pipeline.observe.SnapshotReader;
 import dev.highlander.workloads.pipeline.plan.Plan;
 import dev.highlander.workloads.pipeline.plan.Planner;
 import dev.highlander.workloads.pipeline.plan.Snapshot;
+import dev.highlander.workloads.pipeline.render.Safeguards;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -93,7 +96,11 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
     }
 
     private static boolean isSuspended(Snapshot snapshot) {
-        return snapshot.rendering().orElseThrow().spec().template().suspend();
+        return spec(snapshot).template().suspend();
+    }
+
+    private static WorkloadSpec spec(Snapshot snapshot) {
+        return snapshot.rendering().orElseThrow().spec();
     }
 
     /** Whether the object that creates the pods has the present spec, and its controller has seen that. A process has no such object. */
@@ -108,6 +115,10 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
         if (main == null || main.isMarkedForDeletion() || !hasPresentFingerprint(snapshot, main)) {
             return false;
         }
+        // The fingerprint does not cover a script's checks. A leader corrects them only in an object that has safeguards.
+        if (PodTemplates.hasSafeguards(main) && !Safeguards.hasChecksOf(main, spec(snapshot))) {
+            return false;
+        }
         Progress progress = Progress.of(main).orElse(null);
         return progress == null || progress.seen();
     }
@@ -120,7 +131,8 @@ public record AppliedWorkloads(SnapshotReader snapshots, InformerCache cache, Ap
 
     private boolean isCurrent(Snapshot snapshot, Pod pod) {
         return switch (snapshot.key().kind()) {
-            case PROCESS -> !isSuspended(snapshot) && hasPresentFingerprint(snapshot, pod);
+            case PROCESS -> !isSuspended(snapshot) && hasPresentFingerprint(snapshot, pod)
+                    && !Safeguards.hasUnwantedChecks(pod, spec(snapshot));
             case CRON_JOB -> snapshot.observed().jobs().stream()
                     .anyMatch(job -> pod.hasOwnerReferenceFor(job) && isCurrent(snapshot, job));
             case PERSISTENT -> isCurrent((StatefulSet) snapshot.main().orElseThrow(), pod);

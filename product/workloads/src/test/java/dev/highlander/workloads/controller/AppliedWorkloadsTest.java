@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which pods a controller would let a node start, when it comes up with other files than those that created the pods. */
@@ -47,6 +48,25 @@ class AppliedWorkloadsTest {
         standby.options().pruneFileWorkloads(false);
         assertThat(standby.queries().applied().check(first.key())).as("unlisted")
                 .isEqualTo(new Verdict(Set.of(uid), true));
+    }
+
+    /** An upgrade from 0.10.0 adds the checks too. A process gets them only with its next pod. */
+    @ParameterizedTest
+    @CsvSource({"PROCESS, true", "SERVICE, true", "SERVICE, false", "PERSISTENT, true", "PERSISTENT, false"})
+    void aPodIsOutdatedIfOnlyTheChecksOfItsScriptChange(WorkloadKind kind, boolean checked) {
+        Workload first = withScript(kind, checked);
+        String uid = runAndStopLeader(first).getMetadata().getUid();
+        WorkloadController standby = cluster.standby();
+        cluster.until("nothing has changed", () -> standby.queries().applied().check(first.key()).complete());
+
+        cluster.configure(withScript(kind, !checked));
+        assertThat(standby.queries().applied().check(first.key())).isEqualTo(new Verdict(Set.of(), false));
+
+        cluster.lead();
+        cluster.until("a new pod may start", () -> {
+            Verdict verdict = cluster.leader().queries().applied().check(first.key());
+            return verdict.complete() && !verdict.currentPods().isEmpty() && !verdict.currentPods().contains(uid);
+        });
     }
 
     /** Their controllers could create the old pod again. */
@@ -127,9 +147,18 @@ class AppliedWorkloadsTest {
         cluster.lead();
         cluster.idle();
         cluster.pass(Duration.ofMinutes(1));
-        cluster.until("it runs", () -> cluster.kubelet.running("w").size() == 1);
+        cluster.until("it runs", () -> runningPods().size() == 1);
         cluster.stopLeader();
-        return cluster.kubelet.running("w").getFirst();
+        return runningPods().getFirst();
+    }
+
+    private List<Pod> runningPods() {
+        return cluster.all(Pod.class).stream().filter(pod -> "Running".equals(pod.getStatus().getPhase())).toList();
+    }
+
+    private static Workload withScript(WorkloadKind kind, boolean checked) {
+        String strict = checked ? "" : ", strict: false";
+        return Workloads.of(kind, "{name: w, image: v1, script: {commands: ['cd /srv && w', w]" + strict + "}}");
     }
 
     private static Workload workload(WorkloadKind kind, String fields) {
