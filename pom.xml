@@ -69,6 +69,8 @@
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <cel.version>0.15.0</cel.version>
+    <!-- For tests. -->
+    <protobuf.version>4.37.1</protobuf.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <cronutils.version>9.2.1</cronutils.version>
     <dnsjava.version>3.7.1</dnsjava.version>

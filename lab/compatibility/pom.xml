@@ -63,6 +63,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The official client brings an older one, which CEL refuses. -->
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-extended</artifactId>
       <version>${client-java.version}</version>

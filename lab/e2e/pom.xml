@@ -18,7 +18,6 @@
   <properties>
     <!-- For the CSI driver of the tests. -->
     <grpc.version>1.86.0</grpc.version>
-    <protobuf.version>4.37.1</protobuf.version>
   </properties>
 
   <dependencies>
