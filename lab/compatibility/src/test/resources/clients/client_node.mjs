@@ -124,9 +124,9 @@ await check("a pod's log is followed, a command runs in it, and a port of it is 
   await eventually(async () => (await core.readNamespacedPod({ name: 'talker', namespace: HERE })).status.phase === 'Running');
 
   const log = new PassThrough();
-  const following = await new k8s.Log(config).log(HERE, 'talker', 'main', log, { follow: true });
+  // The request stays open until the script exits. Aborting it raises an error on a stream that the client neither handles nor exposes.
+  await new k8s.Log(config).log(HERE, 'talker', 'main', log, { follow: true });
   assert.equal(await heard(log, 'two\n'), 'one\ntwo\n');
-  following.abort();
 
   const [input, output, error] = [new PassThrough(), new PassThrough(), new PassThrough()];
   const ended = new Promise((resolve, reject) => {
