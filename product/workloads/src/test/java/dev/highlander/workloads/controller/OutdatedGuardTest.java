@@ -3,6 +3,7 @@ package dev.highlander.workloads.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.base.objects.PodTemplates;
 import dev.highlander.workloads.guard.pod.GateVersion;
@@ -43,7 +44,9 @@ class OutdatedGuardTest {
             cluster.until("its status names the pod", () -> cluster.status("web").phase() == Phase.Refused
                     && !cluster.status("web").guard().outdatedPods().isEmpty());
             cluster.idle();
-            assertThat(cluster.reason("web")).isEqualTo("OutdatedGuard");
+            // The condition Healthy says NotReady instead while the pod is starting.
+            assertThat(cluster.status("web").condition(Condition.ACCEPTED)).map(Condition::reason)
+                    .contains("OutdatedGuard");
             assertThat(cluster.status("web").guard().remedy()).contains("highlander suspend default/web");
             assertThat(template(mainObject(cluster, kind))).isEqualTo(old);
             assertThat(pods(cluster)).extracting(pod -> pod.getMetadata().getUid()).containsExactly(uid);
