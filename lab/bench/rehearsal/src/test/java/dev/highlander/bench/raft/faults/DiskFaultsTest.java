@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,11 +24,22 @@ class DiskFaultsTest {
     Path folder;
 
     @ParameterizedTest
-    @EnumSource(names = {"FULL_DISK", "FAILING_WRITE", "TORN_TAIL"})
+    @EnumSource(names = {"FULL_DISK", "FAILING_WRITE"})
     void noAcknowledgedWriteIsLost(RaftFault fault) throws Exception {
         assumeTrue(fault != RaftFault.FULL_DISK || Files.isWritable(Path.of("/dev/loop-control")),
                 "needs a loop device");
         assumeTrue(fault != RaftFault.FAILING_WRITE || SystemTool.isInstalled("prlimit"), "needs prlimit");
+        assertSurvives(fault);
+    }
+
+    /** {@code StoredLogTest} tears an append at each byte, without processes. */
+    @Test
+    @Tag("long")
+    void noAcknowledgedWriteIsLostToATornTail() throws Exception {
+        assertSurvives(RaftFault.TORN_TAIL);
+    }
+
+    private void assertSurvives(RaftFault fault) throws Exception {
         List<String> progress = new ArrayList<>();
         try (SystemTime time = new SystemTime("test-timer")) {
             RaftFaultReport report = new RaftFaultSuite(
