@@ -1,6 +1,7 @@
 package dev.highlander.workloads.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -71,10 +72,14 @@ class InjectedRollbackTest {
         replace(object("Deployment", Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
 
-        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> assertThat(
-                tree(cluster.client.resource(guarded).fieldManager("helm").forceConflicts().serverSideApply())
-                        .at("/spec/template/spec/containers/0/readinessProbe").has("httpGet"))
-                .isFalse());
+        await().untilAsserted(() -> assertThatCode(
+                () -> cluster.client.resource(guarded).fieldManager("helm").forceConflicts().serverSideApply())
+                .as(() -> "an apply over " + cluster.client.raw("/apis/apps/v1/namespaces/default/deployments/web")
+                        + ", of which the leader reports " + cluster.leader().queries().injectedReports())
+                .doesNotThrowAnyException());
+
+        JsonNode applied = tree(cluster.client.resource(guarded).get());
+        assertThat(applied.at("/spec/template/spec/containers/0/readinessProbe").has("httpGet")).isFalse();
     }
 
     private void install(String kind) {
