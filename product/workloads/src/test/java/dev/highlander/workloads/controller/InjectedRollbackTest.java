@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -65,10 +64,15 @@ class InjectedRollbackTest {
                         && event.getInvolvedObject().getKind().equals(kind)));
     }
 
-    @Test
-    void theGuardCanBeAppliedAgainAfterAnUndo() {
+    /** No guarded pod is left if nobody has led since the undo. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theGuardCanBeAppliedAgainAfterAnUndo(boolean hasGuardedPods) {
+        cluster.failing = request -> !hasGuardedPods && request.method().equals("POST")
+                && request.rawPath().endsWith("/replicasets");
         HasMetadata guarded = object("Deployment", Author.INJECT, "v1", REMOVE_FIRST);
         cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
+        await().until(() -> pods("app").size() == (hasGuardedPods ? 2 : 0));
         replace(object("Deployment", Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
 

@@ -81,6 +81,11 @@ public final class InjectedWorkloads implements AutoCloseable {
         return Optional.of(cached(key)).filter(found -> found.exists() && !desired.isDeclared(key));
     }
 
+    /** Also an object that has only its label left, after an undo has removed its guard and its guarded pods are gone. */
+    public Optional<HasMetadata> object(WorkloadKey key) {
+        return cached(key).object();
+    }
+
     /** The workload as the guard sees it, also if it has vanished. */
     public GuardTarget target(WorkloadKey key) {
         return get(key).orElseGet(() -> new InjectedWorkload(key, Optional.empty(), List.of(), Optional.empty()))

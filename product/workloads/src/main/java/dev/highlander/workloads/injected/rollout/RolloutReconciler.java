@@ -70,7 +70,7 @@ public final class RolloutReconciler {
             wereGuarded.remove(key);
         }
         // The usual case costs no request.
-        if (cached.object().isPresent() && new Subject(cached.object().get()).isUnguarded()) {
+        if (workloads.object(key).filter(object -> new Subject(object).isUnguarded()).isPresent()) {
             repairProbeOwnership(name);
         }
         if (GuardChange.mayStopPods(target, guard)) {
