@@ -29,13 +29,7 @@ class ElectionLogTest {
     void logsEveryElectionWithItsCause() throws Exception {
         try (LogOf log = new LogOf(GroupStateMachine.class);
                 SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 3, List.of("default"))) {
-            // On a busy machine, the usual timeout would add elections of its own.
-            group.electionTimeout(Duration.ofSeconds(4));
-            for (RaftMember member : group.members()) {
-                group.start(member.id());
-            }
-            group.awaitReady();
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
             String first = group.leader().status().node();
             line(log, "leader=" + first, "before=nobody");
             assertThat(group.leader().electionsWon()).isEqualTo(1);

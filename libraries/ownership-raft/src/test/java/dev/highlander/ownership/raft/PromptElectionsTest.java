@@ -55,19 +55,15 @@ class PromptElectionsTest {
     }
 
     @Test
+    @Tag("long")
     void theEndOfTheLeadersProcessIsNotWaitedOut(@TempDir Path folder) throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(PromptElections.class);
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         logger.addAppender(logged);
+        // A short timeout would start a second election while a slow disk stores the votes of the first.
         try (SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 3, List.of("default"))) {
-            // A short timeout would start a second election while a slow disk stores the votes of the first.
-            group.electionTimeout(Duration.ofSeconds(8));
-            for (RaftMember member : group.members()) {
-                group.start(member.id());
-            }
-            group.awaitReady();
+                TestGroup group = new TestGroup(folder, time, 3, Duration.ofSeconds(8))) {
             RaftReplica first = group.leader();
             first.map().put("key", "value").toCompletableFuture().join();
             String gone = first.status().node();

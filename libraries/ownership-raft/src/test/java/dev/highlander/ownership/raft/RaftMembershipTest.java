@@ -215,7 +215,8 @@ class RaftMembershipTest {
 
     @Test
     void adminListsMembersAndReportsImpossibleChanges() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
             String leader = group.leader().status().node();
             get(group.leader().map().put("key", "value"));
             String away = group.follower().status().node();
@@ -230,7 +231,10 @@ class RaftMembershipTest {
                         answer -> assertThat(answer.status()).extracting(RaftStatus::leader).isEqualTo(leader));
                 assertThatThrownBy(() -> admin.remove("n9")).isInstanceOf(RaftException.class)
                         .hasMessageContaining("'n9': expected one of [n0, n1, n2]");
-                long applied = group.replica(other).status().applied();
+                // A follower learns of a commit with the next heartbeat.
+                long applied = group.leader().status().applied();
+                TestGroup.await(other + " is up to date",
+                        () -> group.replica(other).status().applied() >= applied ? other : null);
                 assertThat(admin.snapshot(other)).isGreaterThanOrEqualTo(applied).isPositive();
                 admin.transfer(other);
                 TestGroup.await(other + " leads", () -> group.replica(other).leads() ? other : null);

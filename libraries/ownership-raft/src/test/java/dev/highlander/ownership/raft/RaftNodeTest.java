@@ -95,7 +95,8 @@ class RaftNodeTest {
 
     @Test
     void aCommandThatTheFormerLeaderHadLoggedIsNotCarriedOutAgainByTheNext() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 2, TestGroup.NO_STRAY_ELECTIONS)) {
             RaftReplica former = group.leader();
             String next = group.follower().status().node();
             RaftServer server = group.node(former.status().node()).server();
@@ -211,7 +212,8 @@ class RaftNodeTest {
 
     @Test
     void leadershipIsHandedOver() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
             RaftReplica first = group.leader();
             String to = group.follower().status().node();
 

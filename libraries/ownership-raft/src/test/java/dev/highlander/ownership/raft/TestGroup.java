@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class TestGroup implements AutoCloseable {
     /** Of the nodes' requests, and of a wait. */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
+    /** For a test that says who must win. On a busy machine, the usual election timeout adds elections of its own. */
+    static final Duration NO_STRAY_ELECTIONS = Duration.ofSeconds(4);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     private final List<String> groups;
@@ -34,13 +37,19 @@ final class TestGroup implements AutoCloseable {
     private final List<RaftMember> members = new ArrayList<>();
     private int known;
     private int reads = CommandCodec.VERSION;
-    private Duration electionTimeout = Duration.ofMillis(600);
+    private Duration electionTimeout = ELECTION_TIMEOUT;
     private @Nullable Discovery discovery;
     private final Map<String, RaftNode> nodes = new LinkedHashMap<>();
 
     /** Starts the nodes, and waits until all are ready. A slow node can miss the bootstrap, and then joins later. */
     TestGroup(Path folder, TimeSource time, int count) throws Exception {
+        this(folder, time, count, ELECTION_TIMEOUT);
+    }
+
+    /** The same with another minimum election timeout. The maximum is twice that. */
+    TestGroup(Path folder, TimeSource time, int count, Duration electionTimeout) throws Exception {
         this(folder, time, count, List.of("default"));
+        this.electionTimeout = electionTimeout;
         for (RaftMember member : members) {
             start(member.id());
         }
@@ -68,11 +77,6 @@ final class TestGroup implements AutoCloseable {
     /** Sets the highest format version of nodes that are started later. */
     void reads(int version) {
         reads = version;
-    }
-
-    /** Sets the minimum election timeout of nodes that are started later. The maximum is twice that. */
-    void electionTimeout(Duration minimum) {
-        electionTimeout = minimum;
     }
 
     /** Sets the discovery of nodes that are started later. */
