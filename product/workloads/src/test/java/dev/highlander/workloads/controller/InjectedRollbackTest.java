@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of injected objects to an unguarded revision. At no time may an unguarded pod have a node beside another pod. */
@@ -66,19 +67,19 @@ class InjectedRollbackTest {
 
     /** No guarded pod is left if nobody has led since the undo. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void theGuardCanBeAppliedAgainAfterAnUndo(boolean hasGuardedPods) {
+    @CsvSource({"Deployment, true", "Deployment, false", "StatefulSet, true", "StatefulSet, false"})
+    void theGuardCanBeAppliedAgainAfterAnUndo(String kind, boolean hasGuardedPods) {
         cluster.failing = request -> !hasGuardedPods && request.method().equals("POST")
-                && request.rawPath().endsWith("/replicasets");
-        HasMetadata guarded = object("Deployment", Author.INJECT, "v1", REMOVE_FIRST);
+                && request.rawPath().matches(".*/(replicasets|pods)");
+        HasMetadata guarded = object(kind, Author.INJECT, "v1", REMOVE_FIRST);
         cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
-        await().until(() -> pods("app").size() == (hasGuardedPods ? 2 : 0));
-        replace(object("Deployment", Author.USER, "v1", REMOVE_FIRST), "/spec/template");
+        await().until(() -> pods("app").isEmpty() != hasGuardedPods);
+        replace(object(kind, Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
 
         await().untilAsserted(() -> assertThatCode(
                 () -> cluster.client.resource(guarded).fieldManager("helm").forceConflicts().serverSideApply())
-                .as(() -> "an apply over " + cluster.client.raw("/apis/apps/v1/namespaces/default/deployments/web")
+                .as(() -> "an apply over " + tree(cluster.client.resource(guarded).get())
                         + ", of which the leader reports " + cluster.leader().queries().injectedReports())
                 .doesNotThrowAnyException());
 

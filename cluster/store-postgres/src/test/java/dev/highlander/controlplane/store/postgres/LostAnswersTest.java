@@ -92,6 +92,29 @@ class LostAnswersTest {
                 .hasMessageContaining("it is not known whether the change was kept");
     }
 
+    /** The trigger stands for a pooler that sends the confirmation to a promoted standby, which has never received the batch. */
+    @Test
+    void aRepeatedAppendIsNotAcknowledgedByAServerThatLacksIt() {
+        server.execute(database, """
+                create function lose_batch() returns trigger language plpgsql as $$ begin
+                  delete from highlander_log where revision = 2;
+                  return new;
+                end $$;
+                create trigger lose_batch before insert on highlander_snapshot_parts
+                  for each row execute function lose_batch()""");
+        proxy.silence(Direction.TO_CLIENT);
+        CompletableFuture<Outcome> answer = store.commit(Change.create(key("default", "second"), document("n")));
+        await().until(() -> logged() == 2);
+
+        proxy.reset();
+        proxy.silence();
+
+        await().until(answer::isDone);
+        // A store that has noticed the loss may commit the change at a later revision.
+        assertThat(answer.isCompletedExceptionally() || logged() > 2).as("%s has failed, or is in the log", answer)
+                .isTrue();
+    }
+
     @Test
     void timedOutCommitReportsUnknownOutcome() throws Exception {
         proxy.silence(Direction.TO_CLIENT);
