@@ -86,6 +86,7 @@ class ChartFilesTest {
     }
 
     @Test
+    @Tag("long")
     void aPackageInstallsTheDefinitionsThePoliciesAndTheFlowSchema() throws IOException {
         new Helm(HelmRelease.CHART).packageIt().withDestination(folder).call();
 

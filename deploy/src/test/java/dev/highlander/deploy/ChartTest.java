@@ -68,6 +68,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource({"false, true", "true, false"})
     void theClusterCanChooseTheUser(boolean arbitrary, boolean fixed) {
         String name = "user-" + arbitrary;
@@ -88,6 +89,7 @@ class ChartTest {
     }
 
     @Test
+    @Tag("long")
     void controllersAndGuardsStayOnTheArchitecturesOfTheImage() throws Exception {
         NodeSelectorRequirement arm = new NodeSelectorRequirement("kubernetes.io/arch", "In", List.of("arm64"));
         HelmRelease release = HelmRelease.install(cluster, "arm", "system-arm",
@@ -124,6 +126,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource(delimiter = '|', textBlock = """
             console.existingSecret=tokens redis.addr=redis:6379 redis.password=secret
             console.bind=127.0.0.1 storageType=raft raft.tls.existingSecret=certificates
@@ -154,6 +157,7 @@ class ChartTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource(delimiter = '|', textBlock = """
             needs-nothing  | Deployment  | lease |
             by-redis       | Deployment  | redis | redis.addr=my-redis:6379

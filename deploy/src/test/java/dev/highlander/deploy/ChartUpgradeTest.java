@@ -60,6 +60,7 @@ class ChartUpgradeTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @MethodSource("releasesAndValues")
     void anUpgradeThatReusesValuesEqualsAFreshInstall(Path oldDefaults, Map<String, String> userValues)
             throws IOException {

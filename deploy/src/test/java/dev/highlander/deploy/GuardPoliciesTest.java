@@ -78,6 +78,7 @@ class GuardPoliciesTest {
     }
 
     @Test
+    @Tag("long")
     void eachSwitchTurnsItsObjectsOff() {
         try (TestCluster own = TestCluster.start()) {
             HelmRelease release = HelmRelease.install(own, "less", "less", Map.of("guard.admissionPolicy", "false"));

@@ -71,6 +71,7 @@ class InstalledRightsTest {
     private Path folder;
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource({"allNamespaces, false", "allNamespaces, true", "rbac.namespaces[0], kube-public",
         "guard.moveVolumes, false"})
     void theChartGrantsEnough(String key, String value) throws Exception {

@@ -81,6 +81,7 @@ class LabelChartTest {
     }
 
     @Test
+    @Tag("long")
     void theControllersHaveAPriorityUnlessTheValuesSayOtherwise() {
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
         assertThat(admin.raw("/apis/scheduling.k8s.io/v1/priorityclasses/" + priorityClass())).contains("1000000000",

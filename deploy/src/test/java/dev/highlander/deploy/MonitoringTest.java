@@ -74,8 +74,8 @@ class MonitoringTest {
         }
     }
 
-    @Tag("integration")
     @Test
+    @Tag("long")
     void thePrometheusOperatorKnowsEveryField() {
         try (TestCluster cluster = TestCluster.start()) {
             // Helm wants the kinds to be there; what they look like is checked below.

@@ -119,6 +119,7 @@ class TwoTeamsTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @CsvSource({"system, system", "kube-public, default"})
     void notificationsWaitInTheControllersNamespaceIfTheyMayWriteThere(String own, String expected) throws Exception {
         HelmRelease _ = HelmRelease.installWithCrds(cluster, RELEASE, "system", SHARED);

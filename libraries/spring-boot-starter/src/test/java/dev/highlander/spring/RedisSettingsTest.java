@@ -121,7 +121,7 @@ class RedisSettingsTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("long")
     void aWrongPortStopsTheStartUnlessTheTimeoutIsZero() {
         int port = Ports.next();
         ApplicationContextRunner application = new ApplicationContextRunner()

@@ -70,6 +70,7 @@ class PagesTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(strings = {"/", GUARDED, "/workloads/cronjob/default/daily-report", "/controllers", "/shards"})
     void everyViewPassesTheAuditInEveryLayout(String path) {
         open(path);
@@ -135,6 +136,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("long")
     void pausesAreShownAndEndedWithTheirButtons() {
         source.workloadPauses.put(new WorkloadControl.Name(WorkloadStatusView.Kind.PROCESS, "default", "gone"),
                 new PauseView(Optional.empty(), ""));
@@ -193,6 +195,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("long")
     void aGuardedWorkloadShowsItsLastAndItsExpectedOutage() {
         open(GUARDED);
         shows("#status .facts", "Last outage", "24 s 10 min ago, expired, gap 15 s");
@@ -273,6 +276,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("long")
     void aCronRowShowsItsRunsAndReadsThemAgainOnlyAfterAChange() {
         source.addBackup("Running");
         open("/");
@@ -439,6 +443,7 @@ class PagesTest {
     }
 
     @Test
+    @Tag("long")
     void fiveThousandWorkloadsArePagedSortedAndFiltered() {
         source.addWorkers(5000);
         open("/");

@@ -178,6 +178,7 @@ class MisbehavingProcessorsTest {
 
     /** A death cuts the worker from the API server, and its successor starts in the same pod. */
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(ints = {1, 10})
     void objectsThatKillWorkersBecomeTheOnlyDeadLetters(int batch) {
         config("attempts: 2, resyncPeriod: 1s, batch: " + batch);

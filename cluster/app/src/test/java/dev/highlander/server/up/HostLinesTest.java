@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code up} prints about host programs that do not simply succeed. */
-@Tag("integration")
+@Tag("long")
 class HostLinesTest {
     private static final String CONFIG = """
             workloads:

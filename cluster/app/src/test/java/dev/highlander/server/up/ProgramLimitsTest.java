@@ -23,6 +23,7 @@ class ProgramLimitsTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void aWorkerPastTheLimitWaitsAndNamesItWhileAJobRuns() throws IOException {
         Path config = config(
                 """

@@ -11,10 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code up} is stopped, its file is edited, and it is started again. The programs note each of their starts. */
 @Tag("integration")
@@ -28,9 +27,18 @@ class StartAfterEditTest {
         this.starts = folder.resolve("starts");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"1", "2"})
-    void onlyTheEditedFilesProgramsStart(String controllers) throws Exception {
+    @Test
+    void onlyTheEditedFilesProgramsStart() throws Exception {
+        editAndStartAgain("1");
+    }
+
+    @Test
+    @Tag("long")
+    void onlyTheEditedFilesProgramsStartWithTwoControllers() throws Exception {
+        editAndStartAgain("2");
+    }
+
+    private void editAndStartAgain(String controllers) throws Exception {
         try (ChildUp up = start(controllers, "v1", program("removed", "v1") + "}")) {
             awaitStarts("kept-v1", "removed-v1", "worker-v1", "service-v1", "set-v1");
             up.terminate();

@@ -43,6 +43,7 @@ class ZoneFilesTest {
 
     /** Debian's files list the changes up to 2037, so the later years test the rule at their end. */
     @Test
+    @Tag("long")
     void everyZoneHasTheChangesThatZdumpPrints() throws Exception {
         List<String> command = new ArrayList<>(List.of("-V", "-c", "2015,2045"));
         Map<String, ZoneRules> zones = new TreeMap<>();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Replicas on the real SDK. The build runs this with its oldest and its newest supported version. */
 @Timeout(120)
-@Tag("integration")
+@Tag("long")
 class ShardedOperatorSdkTest {
     private static final int OBJECTS = 20;
 

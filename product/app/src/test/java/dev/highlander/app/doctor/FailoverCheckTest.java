@@ -432,6 +432,7 @@ class FailoverCheckTest {
     }
 
     @Test
+    @Tag("long")
     void theViewByNodeHasGuardedAndUnguardedSingletons() throws IOException {
         database("StatefulSet", DISK);
         unguarded("Deployment", "shop", 1);
@@ -526,6 +527,7 @@ class FailoverCheckTest {
     }
 
     @Test
+    @Tag("long")
     void theControllerOfAnEmbeddedClusterNeedsNoPod() throws IOException, InterruptedException {
         database("StatefulSet", DISK);
         Definitions.install(client, CustomResources.GROUP);

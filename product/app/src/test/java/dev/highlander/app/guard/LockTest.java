@@ -240,6 +240,7 @@ class LockTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @ValueSource(strings = {"--redis-addr 127.0.0.1:PORT",
         "--storage-type db --database-url postgres://user@127.0.0.1:PORT/db"})
     void aSilentStoreIsReportedWithoutConnectionWarnings(String storeOptions) throws Exception {

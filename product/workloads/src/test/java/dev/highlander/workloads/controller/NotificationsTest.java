@@ -101,6 +101,7 @@ class NotificationsTest {
     }
 
     @Test
+    @Tag("long")
     void injectedAndLabelledWorkloadsChooseTheirReceivers() {
         String metadata = "metadata: {name: %s, namespace: default, annotations: {highlander.plexobject.io/notify: json}}\n";
         inject(metadata.formatted("report")
