@@ -82,6 +82,25 @@ class WaitTest {
     }
 
     @Test
+    void aRunThatCannotStartYetSaysWhyOnce() throws Exception {
+        try (RunningWorld world = RunningWorld.start(folder, """
+                workloads:
+                  cronJobs:
+                    - {name: migrate, schedule: '@manual', concurrencyGroup: database, command: [sleep, '15']}
+                    - {name: backup, schedule: '@manual', concurrencyGroup: database, command: ['true']}
+                """)) {
+            assertThat(world.cli("resume", "migrate", "backup", "--wait").code()).isZero();
+            assertThat(world.cli("run", "migrate").code()).isZero();
+            await().until(() -> world.cli("runs", "migrate").out().contains("Running"));
+
+            Printed run = world.cli("run", "backup", "--wait");
+
+            assertThat(run.code()).as(run.err()).isZero();
+            assertThat(run.err()).containsOnlyOnce("Waiting: it waits for its turn in the group database");
+        }
+    }
+
+    @Test
     void aKillAfterTheGracePeriodIsReportedUntilAStopNeedsNone() throws Exception {
         Path program = Files.writeString(folder.resolve("worker"), "trap '' TERM; : > $0.log; sleep 900; exit");
         try (RunningWorld world = RunningWorld.start(folder, "workloads: {processes: [{name: worker, command: [sh, "

@@ -22,6 +22,8 @@ final class RunFollower {
     private static final Duration PERIOD = Duration.ofMillis(500);
     /** Two minutes without a controller that knows the run. */
     private static final int MAX_FAILURES = 240;
+    /** Three seconds. Every run waits for a moment, which needs no explanation. */
+    private static final int POLLS_BEFORE_CAUSE = 6;
 
     private final ConsoleClient console;
     private final String workload;
@@ -31,6 +33,7 @@ final class RunFollower {
     private final PrintWriter err;
     private final Map<String, LogTail> tails = new HashMap<>();
     private final Set<String> ended = new HashSet<>();
+    private final Map<String, Integer> pollsByCause = new HashMap<>();
 
     RunFollower(ConsoleClient console, String workload, Map<String, String> choice, String name, PrintWriter out,
             PrintWriter err) {
@@ -69,6 +72,7 @@ final class RunFollower {
                 if (run.result().hasEnded()) {
                     return run;
                 }
+                explainWait(run);
                 failures = 0;
             } catch (IOException | UserError | ConsoleException e) {
                 if (++failures >= MAX_FAILURES) {
@@ -76,6 +80,16 @@ final class RunFollower {
                 }
             }
             Thread.sleep(PERIOD);
+        }
+    }
+
+    /** Prints once what keeps the run from starting. */
+    private void explainWait(RecordedRun run) {
+        if (run.result() != RunResult.Waiting || run.message().isEmpty()) {
+            return;
+        }
+        if (pollsByCause.merge(run.message(), 1, Integer::sum) == POLLS_BEFORE_CAUSE) {
+            err.println("highlander: run " + name + " " + outcome(run.result(), run.message()));
         }
     }
 
