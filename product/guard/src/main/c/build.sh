@@ -1,6 +1,6 @@
 #!/bin/sh
 # Compiles the gate: build.sh OUTPUT [--sanitize]. CC names the compiler.
-# Without Linux or a compiler that links statically it builds nothing and succeeds, so that all but the guard can be used.
+# Without Linux or a compiler that links statically it builds nothing and succeeds, so that the libraries and the commands for a cluster can be used.
 set -eu
 sources=$(dirname "$0")
 output=$1
@@ -19,7 +19,7 @@ elif [ "$(uname -s)" != Linux ]; then
 elif echo 'int main(void) { return 0; }' | $cc -static -x c -o /dev/null - 2>/dev/null; then
   flags='-Os -static -s -fstack-protector-strong -ffunction-sections -fdata-sections -Wl,--gc-sections -Wl,--build-id=none'
 else
-  echo "[WARNING] The gate is not built, so guarded workloads and highlander lock will not run." \
+  echo "[WARNING] The gate is not built, so host programs, guarded workloads and highlander lock will not run." \
     "It needs a C compiler and the static C library (Debian: gcc libc6-dev; Fedora: gcc glibc-static)." >&2
   exit 0
 fi

@@ -2,7 +2,9 @@ package dev.highlander.server.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.guard.internal.NativeGate;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FirstJobTest {
     @Test
     void upRunsAJobOnRequest(@TempDir Path folder) throws Exception {
+        assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
         Path result = folder.resolve("result");
         try (RunningWorld world = RunningWorld.start(folder, """
                 workloads:
