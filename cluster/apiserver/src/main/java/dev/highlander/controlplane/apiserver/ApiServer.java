@@ -31,6 +31,7 @@ import dev.highlander.controlplane.apiserver.schema.BuiltInSchemas;
 import dev.highlander.controlplane.apiserver.usage.UsageKinds;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.ownership.internal.CarrierWatchdog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -65,6 +66,8 @@ public final class ApiServer implements AutoCloseable {
 
     /** Creates an API server backed by the store, and starts its background tasks. */
     public static ApiServer over(Store store, ApiServerOptions options) {
+        // Requests run on virtual threads and load many classes, also in the JVM of a user's test.
+        CarrierWatchdog.ensureRunning();
         BuiltInSchemas schemas = BuiltInKinds.schemas();
         LiveRegistry registry = new LiveRegistry(
                 DefinitionStrategy.installIn(BuiltInKinds.load(schemas::schema), schemas));

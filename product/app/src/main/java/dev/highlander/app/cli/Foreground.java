@@ -1,5 +1,6 @@
 package dev.highlander.app.cli;
 
+import dev.highlander.ownership.internal.CarrierWatchdog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,8 @@ public final class Foreground {
         });
         Runtime.getRuntime().addShutdownHook(hook);
         int code = ExitCode.SOFTWARE;
-        try (CarrierWatchdog _ = CarrierWatchdog.start()) {
+        CarrierWatchdog.ensureRunning();
+        try {
             job.run(stop);
             code = ExitCode.OK;
         } finally {

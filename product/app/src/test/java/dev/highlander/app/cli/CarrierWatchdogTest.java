@@ -3,6 +3,7 @@ package dev.highlander.app.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testkit.TestCluster;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +16,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class CarrierWatchdogTest {
@@ -25,14 +27,15 @@ class CarrierWatchdogTest {
     private static final int WAITERS = 5;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    @Test
-    void aCommandGoesOnAfterClassLoadingHasPinnedAllCarriers(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"command", "testkit"})
+    void aJvmGoesOnAfterClassLoadingHasPinnedAllCarriers(String host, @TempDir Path directory) throws Exception {
         Path output = directory.resolve("output");
         Process process = ChildProcesses
                 .start(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
                         "-Djdk.virtualThreadScheduler.parallelism=" + CARRIERS, "-cp",
-                        System.getProperty("java.class.path"), Deadlock.class.getName())
+                        System.getProperty("java.class.path"), Deadlock.class.getName(), host)
                         .redirectErrorStream(true).redirectOutput(output.toFile()));
         try {
             boolean ended = process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -44,12 +47,18 @@ class CarrierWatchdogTest {
         }
     }
 
-    /** A command in which an unmounted thread holds a class's lock, and pinned threads wait for it on all carriers. */
+    /** A server command or a test, in which an unmounted thread holds a class's lock, and pinned threads wait for it on all carriers. */
     static final class Deadlock {
         private Deadlock() {}
 
         public static void main(String[] arguments) throws IOException, InterruptedException {
-            Foreground.run(_ -> run());
+            if (arguments[0].equals("command")) {
+                Foreground.run(_ -> run());
+                return;
+            }
+            try (TestCluster _ = TestCluster.start()) {
+                run();
+            }
         }
 
         private static void run() throws InterruptedException {

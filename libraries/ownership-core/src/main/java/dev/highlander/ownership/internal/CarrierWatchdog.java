@@ -1,10 +1,11 @@
-package dev.highlander.app.cli;
+package dev.highlander.ownership.internal;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,21 +22,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>During such a deadlock, logging or loading a class from a jar may block too, so the watchdog's thread does neither.
  */
-final class CarrierWatchdog implements AutoCloseable {
+public final class CarrierWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(CarrierWatchdog.class);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
     private static final int MAX_SPARES_AT_ONCE = 64;
     private static final String CARRIER_CLASS = "jdk.internal.misc.CarrierThread";
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
 
-    private final Thread thread;
+    private CarrierWatchdog() {}
 
-    private CarrierWatchdog(Thread thread) {
-        this.thread = thread;
-    }
-
-    static CarrierWatchdog start() {
-        return new CarrierWatchdog(Thread.ofPlatform().daemon().name("carrier-watchdog").start(CarrierWatchdog::watch));
+    /** A JVM has one scheduler, so the first call starts a daemon thread that watches it until the JVM exits. */
+    public static void ensureRunning() {
+        if (STARTED.compareAndSet(false, true)) {
+            Thread.ofPlatform().daemon().name("carrier-watchdog").start(CarrierWatchdog::watch);
+        }
     }
 
     private static void watch() {
@@ -91,10 +92,5 @@ final class CarrierWatchdog implements AutoCloseable {
 
     private static void log(Runnable line) {
         Thread.ofVirtual().name("carrier-log").start(line);
-    }
-
-    @Override
-    public void close() {
-        thread.interrupt();
     }
 }
