@@ -29,7 +29,7 @@ class ElectionLogTest {
     void logsEveryElectionWithItsCause() throws Exception {
         try (LogOf log = new LogOf(GroupStateMachine.class);
                 SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.LONG_ELECTION_TIMEOUT)) {
             String first = group.leader().status().node();
             line(log, "leader=" + first, "before=nobody");
             assertThat(group.leader().electionsWon()).isEqualTo(1);

@@ -216,7 +216,7 @@ class RaftMembershipTest {
     @Test
     void adminListsMembersAndReportsImpossibleChanges() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.LONG_ELECTION_TIMEOUT)) {
             String leader = group.leader().status().node();
             get(group.leader().map().put("key", "value"));
             String away = group.follower().status().node();

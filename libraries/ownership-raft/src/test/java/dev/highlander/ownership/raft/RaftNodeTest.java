@@ -96,7 +96,7 @@ class RaftNodeTest {
     @Test
     void aCommandThatTheFormerLeaderHadLoggedIsNotCarriedOutAgainByTheNext() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 2, TestGroup.NO_STRAY_ELECTIONS)) {
+                TestGroup group = new TestGroup(folder, time, 2, TestGroup.LONG_ELECTION_TIMEOUT)) {
             RaftReplica former = group.leader();
             String next = group.follower().status().node();
             RaftServer server = group.node(former.status().node()).server();
@@ -213,7 +213,7 @@ class RaftNodeTest {
     @Test
     void leadershipIsHandedOver() throws Exception {
         try (SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 3, TestGroup.NO_STRAY_ELECTIONS)) {
+                TestGroup group = new TestGroup(folder, time, 3, TestGroup.LONG_ELECTION_TIMEOUT)) {
             RaftReplica first = group.leader();
             String to = group.follower().status().node();
 

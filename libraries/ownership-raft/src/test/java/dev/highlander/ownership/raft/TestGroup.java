@@ -26,7 +26,7 @@ final class TestGroup implements AutoCloseable {
     /** Of the nodes' requests, and of a wait. */
     static final Duration TIMEOUT = Duration.ofSeconds(40);
     /** For a test that says who must win. On a busy machine, the usual election timeout adds elections of its own. */
-    static final Duration NO_STRAY_ELECTIONS = Duration.ofSeconds(4);
+    static final Duration LONG_ELECTION_TIMEOUT = Duration.ofSeconds(4);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);
     private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 

@@ -67,13 +67,13 @@ class InjectedRollbackTest {
 
     /** No guarded pod is left if nobody has led since the undo. */
     @ParameterizedTest
-    @CsvSource({"Deployment, true", "Deployment, false", "StatefulSet, true", "StatefulSet, false"})
-    void theGuardCanBeAppliedAgainAfterAnUndo(String kind, boolean hasGuardedPods) {
-        cluster.failing = request -> !hasGuardedPods && request.method().equals("POST")
+    @CsvSource({"Deployment, 2", "Deployment, 0", "StatefulSet, 1", "StatefulSet, 0"})
+    void theGuardCanBeAppliedAgainAfterAnUndo(String kind, int guardedPods) {
+        cluster.failing = request -> guardedPods == 0 && request.method().equals("POST")
                 && request.rawPath().matches(".*/(replicasets|pods)");
         HasMetadata guarded = object(kind, Author.INJECT, "v1", REMOVE_FIRST);
         cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
-        await().until(() -> pods("app").isEmpty() != hasGuardedPods);
+        await().until(() -> pods("app").size() >= guardedPods);
         replace(object(kind, Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
 
