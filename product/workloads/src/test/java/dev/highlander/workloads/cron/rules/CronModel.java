@@ -49,6 +49,8 @@ final class CronModel {
     RunHistory history = RunHistory.EMPTY;
     CronJob cron = new CronJob();
     boolean mayAdmit = true;
+    /** Whether the workload's latest version is refused. */
+    boolean refused;
     /** Whether each run that has ended is written to the history at once. */
     boolean recordsRuns = true;
     /** The Jobs that were deleted before their run had ended or had another Job. */
@@ -113,7 +115,8 @@ final class CronModel {
     /** Carries out the next action, and returns whether there was one. */
     boolean step() {
         CronState state = state();
-        CronAction action = CronRules.decide(state, mayAdmit).orElse(null);
+        CronAction action = (refused ? CronRules.decideWithoutStarts(state) : CronRules.decide(state, mayAdmit))
+                .orElse(null);
         if (action == null) {
             return recordsRuns && recordRun(state);
         }

@@ -271,6 +271,63 @@ class ScheduleTest {
         assertThat(model.admittedTimes()).endsWith("12:01");
     }
 
+    @Test
+    void aRefusedJobFinishesItsRunAndStartsNothingUntilItIsAccepted() {
+        model.edit(MINUTELY + ", concurrencyPolicy: Replace");
+        model.passMinutes(1);
+        Job active = model.admitted.getFirst();
+        model.refused = true;
+        model.passMinutes(1);
+        assertThat(model.jobs).as("a due time replaces no run").containsExactly(active);
+
+        model.succeed();
+        assertThat(model.jobs).as("the run is recorded and cleaned up").isEmpty();
+        model.create(Run.manual(model.cron));
+        model.settle();
+        assertThat(model.admittedTimes()).containsExactly("12:01");
+
+        model.refused = false;
+        model.settle();
+        model.succeed();
+        assertThat(model.admittedTimes()).containsExactly("12:01", "manual", "12:02");
+    }
+
+    @Test
+    void aRefusedJobKeepsItsRetryUntilItIsAccepted() {
+        model.edit("schedule: '1 * * * *', image: app, retryDelay: 1m");
+        model.passMinutes(1);
+        Job failed = model.admitted.getFirst();
+        model.start(failed);
+        model.refused = true;
+        model.end(failed, "Failed", "BackoffLimitExceeded");
+        model.passMinutes(3);
+        assertThat(model.jobs).containsExactly(failed);
+
+        model.refused = false;
+        model.passMinutes(2);
+        assertThat(model.admittedTimes()).containsExactly("12:01", "12:01");
+    }
+
+    /** The last run was at 14:00. An edit of a suspended job is no resumption. */
+    @ParameterizedTest
+    @CsvSource({
+        "12:30, 'suspend: true', 'suspend: false', 12:30",
+        "13:30, 'suspend: true', 'suspend: false', 14:00",
+        "12:30, 'suspend: true', 'suspend: true, timeZone: Asia/Tokyo', 14:00",
+        "12:30, 'suspend: false', 'timeZone: Asia/Tokyo', 14:00"})
+    void onlyAResumptionTakesBackAScheduleThatIsOverAnHourAhead(String now, String firstEdit, String secondEdit,
+            String cursor) {
+        settleAt("14:00");
+        model.succeed();
+        model.succeed();
+        model.edit(MINUTELY + ", " + firstEdit);
+        settleAt(now);
+        model.edit(MINUTELY + ", " + secondEdit);
+        model.settle();
+
+        assertThat(model.state().cursor()).isEqualTo(CronModel.at(cursor));
+    }
+
     private void settleAt(String timeOfDay) {
         model.now = CronModel.at(timeOfDay);
         model.settle();
