@@ -74,6 +74,7 @@ class InjectedRollbackTest {
         HasMetadata guarded = object(kind, Author.INJECT, "v1", REMOVE_FIRST);
         cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
         await().until(() -> pods("app").size() >= guardedPods);
+        assertThat(pods("app").isEmpty()).isEqualTo(guardedPods == 0);
         replace(object(kind, Author.USER, "v1", REMOVE_FIRST), "/spec/template");
         cluster.lead();
 
