@@ -47,6 +47,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code highlander store}, as its user runs it. */
 class StoreCommandTest {
     private static final Range ALL = Range.collection("configmaps");
+    private static final String SEGMENT = "journal-0000000000000000001.log";
     private static final Key JOB_RECORD = new Key("workloadrecords." + CustomResources.GROUP, "default",
             "cronjob.invoices");
 
@@ -139,6 +141,11 @@ class StoreCommandTest {
         }
     }
 
+    private StoreMaintenance maintenance(InstantSource clock) {
+        return new StoreMaintenance(home(), new KeyFolder(home().resolve("pki")), clock,
+                new PrintWriter(new StringWriter()));
+    }
+
     private PublicKey signingKey() throws IOException {
         return ClusterPki.open(home().resolve("pki"), List.of(), InstantSource.system()).serviceAccountKey()
                 .getPublic();
@@ -148,6 +155,15 @@ class StoreCommandTest {
         try (Stream<Path> files = Files.list(home())) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
         }
+    }
+
+    /** Flips a bit in the journal's record of an object, and returns the damaged file. */
+    private byte[] damage(String name) throws IOException {
+        Path segment = home().resolve("store").resolve(SEGMENT);
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("<" + name + ">")] ^= 1;
+        Files.write(segment, bytes);
+        return bytes;
     }
 
     @Test
@@ -182,6 +198,110 @@ class StoreCommandTest {
         refuses("give --replace", "restore", file);
         succeeds("restore", file, "--replace");
         assertThat(JournalDirectory.read(copies("store.replaced").getFirst()).root().revision()).isEqualTo(used);
+    }
+
+    @Test
+    void aBackupNeedsTheKeysAndTheNameOfAFile() throws IOException {
+        try (Store store = journal()) {
+            add(store, "a");
+        }
+        Path file = folder.resolve("backup.zip");
+        refuses("has no ca.key", "backup", file.toString());
+        assertThat(file).doesNotExist();
+
+        signingKey();
+        refuses("expected the name of a file", "backup", folder.toString());
+        refuses("expected the name of a file", "backup", folder.resolve("missing/backup.zip").toString());
+        succeeds("backup", file.toString());
+        assertThat(said).contains("holds all Secrets");
+    }
+
+    @Test
+    void aRestoreReplacesOtherKeysOnlyOnRequestAndKeepsACopy() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        PublicKey backedUp = signingKey();
+        try (Store store = journal()) {
+            add(store, "a");
+        }
+        succeeds("backup", file);
+        FileTree.delete(home());
+        PublicKey other = signingKey();
+        Map<String, String> otherFiles = new KeyFolder(home().resolve("pki")).read();
+
+        refuses("holds other keys than the backup", "restore", file);
+        assertThat(signingKey()).isEqualTo(other);
+
+        succeeds("restore", file, "--replace");
+        assertThat(signingKey()).isEqualTo(backedUp);
+        Path copy = copies("pki.replaced").getFirst();
+        assertThat(said).contains("are kept in " + copy);
+        assertThat(new KeyFolder(copy).read()).isEqualTo(otherFiles);
+
+        succeeds("restore", file, "--replace");
+        assertThat(copies("pki.replaced")).as("the same keys are not replaced").containsExactly(copy);
+    }
+
+    @Test
+    void aStoreThatIsDamagedAtItsStartIsNotRepairedButReplacedOnRequest() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        signingKey();
+        try (Store store = journal()) {
+            add(store, "first");
+            add(store, "second");
+        }
+        succeeds("backup", file);
+        byte[] bytes = damage("first");
+
+        refuses("a repair would leave an empty cluster", "repair");
+        refuses("give --replace", "restore", file);
+        succeeds("restore", file, "--replace");
+
+        assertThat(copies("store.replaced").getFirst().resolve(SEGMENT)).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void aMigrationReplacesAClusterOnlyOnRequest() throws IOException {
+        Path otherFolder = folder.resolve("other/store");
+        try (Store source = journal(); Store target = JournalStore.open(otherFolder, StoreOptions.defaults())) {
+            add(source, "a");
+            add(target, "b");
+        }
+        StoreMaintenance maintenance = maintenance(InstantSource.system());
+
+        assertThatThrownBy(() -> maintenance.migrate(maintenance.journal(), new StoreSite.Journal(otherFolder), false))
+                .hasMessageContaining("already holds a cluster");
+    }
+
+    @Test
+    void aWriteDuringAMigrationFailsItAndLeavesTheSourceInUse() throws IOException {
+        try (Store store = journal()) {
+            add(store, "a");
+        }
+        // The migration first reads the clock when it has read its source.
+        StoreMaintenance maintenance = maintenance(() -> {
+            try (Store store = journal()) {
+                add(store, "late-" + store.view().revision());
+            }
+            return Instant.parse("2027-03-01T12:00:00Z");
+        });
+        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
+
+        assertThatThrownBy(() -> maintenance.migrate(maintenance.journal(), other, false))
+                .hasMessageContaining("was written to meanwhile");
+        start(new Storage.Journal());
+    }
+
+    @Test
+    void onlyTheVolumesOfAClusterInMemoryAreEmptiedAtAStart() throws IOException {
+        try (DataDirectory directory = DataDirectory.take(home())) {
+            Path kept = Files.createDirectories(new Storage.Journal().volumes(directory).resolve("claim"));
+            Path forgotten = Files.createDirectories(new Storage.Memory().volumes(directory).resolve("claim"));
+
+            assertThat(new Storage.Memory().volumes(directory)).isEqualTo(forgotten.getParent());
+            assertThat(new Storage.Journal().volumes(directory)).isEqualTo(kept.getParent());
+            assertThat(kept).exists();
+            assertThat(forgotten).doesNotExist();
+        }
     }
 
     @Test
@@ -231,8 +351,7 @@ class StoreCommandTest {
             add(store, "a");
         }
         succeeds("backup", file);
-        StoreMaintenance maintenance = new StoreMaintenance(home(), new KeyFolder(home().resolve("pki")),
-                InstantSource.system(), new PrintWriter(new StringWriter()));
+        StoreMaintenance maintenance = maintenance(InstantSource.system());
         StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
 
         maintenance.migrate(maintenance.journal(), other, false);
@@ -292,13 +411,13 @@ class StoreCommandTest {
             add(store, "damaged");
             add(store, "after");
         }
-        Path segment = home().resolve("store/journal-0000000000000000001.log");
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("<damaged>")] ^= 1;
-        Files.write(segment, bytes);
+        succeeds("repair");
+        assertThat(said).contains("is whole, nothing was changed");
+        assertThat(copies("store.damaged")).isEmpty();
+        byte[] bytes = damage("damaged");
         assertThatThrownBy(this::journal).hasMessageContaining("highlander store repair");
         assertThat(run("check")).isEqualTo(1);
-        assertThat(said).contains("is damaged at offset", "3 objects");
+        assertThat(said).contains("is damaged at offset", "3 objects", "to keep what precedes the damage");
         refuses("is damaged at offset", "backup", folder.resolve("backup.zip").toString());
 
         succeeds("repair");
@@ -306,7 +425,7 @@ class StoreCommandTest {
         try (Store store = journal()) {
             assertTimesSince2001AreMissed(store);
         }
-        assertThat(copies("store.damaged").getFirst().resolve(segment.getFileName())).hasBinaryContent(bytes);
+        assertThat(copies("store.damaged").getFirst().resolve(SEGMENT)).hasBinaryContent(bytes);
         succeeds("check");
         try (Store store = journal()) {
             assertThat(dump(store)).isEqualTo(before);
