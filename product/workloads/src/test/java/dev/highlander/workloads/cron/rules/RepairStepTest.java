@@ -227,6 +227,20 @@ class RepairStepTest {
         assertThat(model.pods).hasSize(podsLeft);
     }
 
+    @Test
+    void aRestoredPodIsLeftAloneIfItIsOfAnotherJobOrIsBeingDeleted() {
+        pod.getMetadata().setLabels(Map.of("velero.io/restore-name", "monday"));
+        pod.getMetadata().setOwnerReferences(List.of());
+        pod.getMetadata().setDeletionTimestamp(model.now.toString());
+        assertThat(RepairStep.next(model.state())).isNull();
+
+        pod.getMetadata().setDeletionTimestamp(null);
+        assertThat(RepairStep.next(model.state())).isInstanceOf(CronAction.Delete.class);
+
+        pod.getMetadata().setName("another-job-pod");
+        assertThat(RepairStep.next(model.state())).isNull();
+    }
+
     @ParameterizedTest
     @CsvSource({"'', BackoffLimitExceeded", "', retryDelay: 1m', DeadlineExceeded"})
     void aRunThatKubernetesHasGivenUpGetsNoOtherJob(String delay, String reason) {

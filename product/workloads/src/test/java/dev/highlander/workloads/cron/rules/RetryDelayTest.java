@@ -43,6 +43,46 @@ class RetryDelayTest {
     }
 
     @Test
+    void thePauseCountsFromTheFailureAndNotFromWhenTheLeaderSeesIt() {
+        CronModel model = afterFirstFailure();
+        model.now = model.now.plusSeconds(120);
+        model.settle();
+
+        // The failure was at 12:01:30, in a second whose fraction Kubernetes does not record.
+        model.now = CronModel.at("12:06:30");
+        model.settle();
+        assertThat(model.admitted).hasSize(1);
+        model.now = CronModel.at("12:06:31");
+        model.settle();
+        assertThat(model.admitted).hasSize(2);
+    }
+
+    @Test
+    void aDeadlineInThePauseEndsTheRunWithoutAnotherPod() {
+        CronModel model = afterFirstFailure("image: v1, activeDeadlineSeconds: 120");
+        model.passMinutes(1);
+        assertThat(model.admitted).hasSize(1);
+
+        model.passMinutes(1);
+        assertThat(model.admitted).hasSize(2);
+        assertThat(model.admitted.getLast().getSpec().getParallelism()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image: v1                             | the next starts at 2027-03-01T12:06:30Z
+            image: v1, activeDeadlineSeconds: 600 | the next starts at 2027-03-01T12:06:30Z
+            image: v1, activeDeadlineSeconds: 120 | the run times out at 2027-03-01T12:03:30Z
+            """)
+    void aRunInItsPauseSaysWhatComesNext(String fields, String next) {
+        CronModel model = afterFirstFailure(fields);
+        model.settle();
+
+        assertThat(model.state().runs()).map(RetryDelayRules::describePause)
+                .containsExactly("attempt 1 did not succeed; " + next);
+    }
+
+    @Test
     void aStopThatReachesOnlyTheFailedJobAlsoStopsItsSuccessor() {
         CronModel model = afterFirstFailure();
         model.step();
@@ -81,7 +121,11 @@ class RetryDelayTest {
     }
 
     private static CronModel afterFirstFailure() {
-        CronModel model = new CronModel(SPEC + "image: v1");
+        return afterFirstFailure("image: v1");
+    }
+
+    private static CronModel afterFirstFailure(String fields) {
+        CronModel model = new CronModel(SPEC + fields);
         model.passMinutes(1);
         fail(model, model.jobs.getFirst());
         return model;
