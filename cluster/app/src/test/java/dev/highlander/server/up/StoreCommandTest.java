@@ -32,7 +32,9 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.server.keys.ClusterKeys;
 import dev.highlander.server.keys.KeyFolder;
+import dev.highlander.server.servers.NodeName;
 import dev.highlander.server.store.DataDirectory;
+import dev.highlander.server.store.QuickstartMarker;
 import dev.highlander.server.store.SharedStoreOptions;
 import dev.highlander.server.store.Storage;
 import dev.highlander.server.store.StoreMaintenance;
@@ -52,6 +54,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -151,6 +154,17 @@ class StoreCommandTest {
                 .getPublic();
     }
 
+    /** Creates the cluster's keys, fills its journal, and returns the name of a backup of both. */
+    private String backUp(Consumer<Store> fill) throws IOException {
+        signingKey();
+        try (Store store = journal()) {
+            fill.accept(store);
+        }
+        String file = folder.resolve("backup.zip").toString();
+        succeeds("backup", file);
+        return file;
+    }
+
     private List<Path> copies(String prefix) throws IOException {
         try (Stream<Path> files = Files.list(home())) {
             return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
@@ -218,12 +232,8 @@ class StoreCommandTest {
 
     @Test
     void aRestoreReplacesOtherKeysOnlyOnRequestAndKeepsACopy() throws IOException {
-        String file = folder.resolve("backup.zip").toString();
+        String file = backUp(store -> add(store, "a"));
         PublicKey backedUp = signingKey();
-        try (Store store = journal()) {
-            add(store, "a");
-        }
-        succeeds("backup", file);
         FileTree.delete(home());
         PublicKey other = signingKey();
         Map<String, String> otherFiles = new KeyFolder(home().resolve("pki")).read();
@@ -243,13 +253,10 @@ class StoreCommandTest {
 
     @Test
     void aStoreThatIsDamagedAtItsStartIsNotRepairedButReplacedOnRequest() throws IOException {
-        String file = folder.resolve("backup.zip").toString();
-        signingKey();
-        try (Store store = journal()) {
+        String file = backUp(store -> {
             add(store, "first");
             add(store, "second");
-        }
-        succeeds("backup", file);
+        });
         byte[] bytes = damage("first");
 
         refuses("a repair would leave an empty cluster", "repair");
@@ -292,26 +299,56 @@ class StoreCommandTest {
     }
 
     @Test
-    void onlyTheVolumesOfAClusterInMemoryAreEmptiedAtAStart() throws IOException {
-        try (DataDirectory directory = DataDirectory.take(home())) {
-            Path kept = Files.createDirectories(new Storage.Journal().volumes(directory).resolve("claim"));
-            Path forgotten = Files.createDirectories(new Storage.Memory().volumes(directory).resolve("claim"));
+    void restoredObjectsAreNotTakenForThoseOfTheQuickStart() throws IOException {
+        String file = backUp(store -> add(store, "a"));
+        QuickstartMarker.set(home(), true);
 
-            assertThat(new Storage.Memory().volumes(directory)).isEqualTo(forgotten.getParent());
-            assertThat(new Storage.Journal().volumes(directory)).isEqualTo(kept.getParent());
-            assertThat(kept).exists();
-            assertThat(forgotten).doesNotExist();
+        succeeds("restore", file, "--replace");
+
+        assertThat(QuickstartMarker.holdsNothingElse(home())).isFalse();
+    }
+
+    @Test
+    void aMigratedServerKeepsTheNameOfItsNode() throws IOException {
+        try (Store store = journal()) {
+            store.commit(Change.create(new Key("nodes", "", "first-host"), document(
+                    """
+                            {"metadata": {"name": "first-host"}, "status": {"nodeInfo": {"kubeletVersion": "v1+highlander"}}}""",
+                    Map.of()))).join();
+        }
+        StoreMaintenance maintenance = maintenance(InstantSource.system());
+        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
+
+        maintenance.migrate(maintenance.journal(), other, false);
+
+        NodeName name = new NodeName(home(), other.read().orElseThrow().root());
+        assertThat(name.inSharedStore("second-host", () -> true)).isEqualTo("first-host");
+    }
+
+    @Test
+    @Tag("integration")
+    void aDatabaseThatIsServedIsNeitherReplacedNorMigrated() throws IOException {
+        String file = backUp(store -> add(store, "a"));
+        try (PostgresServer postgres = PostgresServer.start()) {
+            String url = "host=127.0.0.1 user=postgres port=" + postgres.port();
+            PostgresStoreConfig config = SharedStoreOptions.builder("--store", url, null, Map.of()).build();
+            try (Store store = PostgresStore.open(config, folder.resolve("store-seen"), StoreOptions.defaults())) {
+                add(store, "served");
+                List<String> before = dump(store);
+                await().atMost(Duration.ofSeconds(60)).until(() -> new PostgresLog(config).isServed());
+
+                refuses("stop all of them first", "restore", file, "--store", url, "--replace");
+                refuses("stop all of them first", "migrate", "--to", url, "--replace");
+                refuses("stop all of them first", "migrate", "--from", url, "--replace");
+
+                assertThat(dump(store)).isEqualTo(before);
+            }
         }
     }
 
     @Test
     void theTimesUpToARestoreCountAsMissed() throws IOException {
-        String file = folder.resolve("backup.zip").toString();
-        signingKey();
-        try (Store store = journal()) {
-            addJobRecord(store);
-        }
-        succeeds("backup", file);
+        String file = backUp(StoreCommandTest::addJobRecord);
         String digest = said.replaceFirst("(?s).*(digest \\w+).*", "$1");
 
         succeeds("restore", file, "--replace");
@@ -324,15 +361,10 @@ class StoreCommandTest {
 
     @Test
     void aRestoreRaisesTheServersEpochToThatOfItsObjectsAndNeverLowersIt() throws IOException {
-        String file = folder.resolve("backup.zip").toString();
-        signingKey();
-        try (Store store = journal()) {
-            store.commit(Change.create(new Key("configmaps", "default", "marked"),
-                    document("{\"metadata\": {\"annotations\": {\"" + Marks.EPOCH + "\": \"7\"}}}",
-                            Map.of(Marks.TENANT, "default"))))
-                    .join();
-        }
-        succeeds("backup", file);
+        Document marked = document("{\"metadata\": {\"annotations\": {\"" + Marks.EPOCH + "\": \"7\"}}}",
+                Map.of(Marks.TENANT, "default"));
+        String file = backUp(
+                store -> store.commit(Change.create(new Key("configmaps", "default", "marked"), marked)).join());
         Path epoch = home().resolve("epoch");
 
         succeeds("restore", file, "--replace");
@@ -345,12 +377,7 @@ class StoreCommandTest {
 
     @Test
     void aMigratedJournalIsRefusedEvenAfterItsRemovalUntilObjectsAreBroughtBack() throws IOException {
-        String file = folder.resolve("backup.zip").toString();
-        signingKey();
-        try (Store store = journal()) {
-            add(store, "a");
-        }
-        succeeds("backup", file);
+        String file = backUp(store -> add(store, "a"));
         StoreMaintenance maintenance = maintenance(InstantSource.system());
         StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
 
