@@ -120,6 +120,29 @@ class LostChangesTest {
     }
 
     @Test
+    void aScheduleThatIsAheadOfTheRepairIsNotSetBack() {
+        put(RECORD, "{'spec': {'schedule': {'expression': '* * * * *', 'cursor': '2027-03-01T12:10:00Z'}}}");
+        acceptLoss();
+        assertThat(cursor()).isEqualTo("2027-03-01T12:10:00Z");
+    }
+
+    @Test
+    void aRecordWithoutAHistoryGetsNone() {
+        put(RECORD, "{}");
+        acceptLoss();
+        assertThat(get(RECORD).has("spec")).isFalse();
+    }
+
+    @Test
+    void aServerThatWaitsForReportsWritesNothing() {
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();
+        Revision reported = database.revision();
+
+        assertThat(recovers(one, seenByOne, Duration.ZERO)).isFalse();
+        assertThat(database.revision()).isEqualTo(reported);
+    }
+
+    @Test
     void aRestoreMarksWhatMayHaveRunSinceAndReportsIt() throws IOException {
         database = OlderObjects.of(seenByOne, now).contents().root();
 
