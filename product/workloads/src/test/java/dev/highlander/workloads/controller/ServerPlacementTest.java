@@ -106,6 +106,16 @@ class ServerPlacementTest {
     }
 
     @Test
+    void aDeletedPodWithoutAClaimDoesNotWaitForItsServer() {
+        startRun("concurrencyPolicy: Allow");
+        Pod unclaimed = bind(nextPod(), "one");
+
+        cluster.client.resource(unclaimed).withGracePeriod(300).delete();
+
+        await().untilAsserted(() -> assertThat(cluster.client.resource(unclaimed).get()).isNull());
+    }
+
+    @Test
     void aClaimThatArrivesJustBeforeTheWithdrawalDefeatsIt() {
         startRun("concurrencyPolicy: Allow");
         Pod pod = bind(nextPod(), "one");
