@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A store that {@code highlander store} can read and replace. */
-public sealed interface StoreSite {
+public interface StoreSite {
     /** Reads without changing anything, also while servers run; empty if there is no store. */
     Optional<Contents> read() throws IOException;
 

@@ -44,12 +44,12 @@ import dev.highlander.workloads.base.objects.Marks;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +59,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code highlander store}, as its user runs it. */
 class StoreCommandTest {
@@ -97,6 +99,14 @@ class StoreCommandTest {
 
     private Store journal() {
         return JournalStore.open(home().resolve("store"), StoreOptions.defaults());
+    }
+
+    private StoreSite.Journal otherJournal() {
+        return new StoreSite.Journal(folder.resolve("other/store"));
+    }
+
+    private static Store open(StoreSite.Journal site) {
+        return JournalStore.open(site.directory(), StoreOptions.defaults());
     }
 
     private static Revision add(Store store, String name) {
@@ -144,9 +154,15 @@ class StoreCommandTest {
         }
     }
 
-    private StoreMaintenance maintenance(InstantSource clock) {
-        return new StoreMaintenance(home(), new KeyFolder(home().resolve("pki")), clock,
+    private StoreMaintenance maintenance() {
+        return new StoreMaintenance(home(), new KeyFolder(home().resolve("pki")), InstantSource.system(),
                 new PrintWriter(new StringWriter()));
+    }
+
+    /** The command line migrates a journal only to PostgreSQL, which a unit test does not have. */
+    private void migrateTo(StoreSite target) throws IOException {
+        StoreMaintenance maintenance = maintenance();
+        maintenance.migrate(maintenance.journal(), target, false);
     }
 
     private PublicKey signingKey() throws IOException {
@@ -267,35 +283,41 @@ class StoreCommandTest {
     }
 
     @Test
-    void aMigrationReplacesAClusterOnlyOnRequest() throws IOException {
-        Path otherFolder = folder.resolve("other/store");
-        try (Store source = journal(); Store target = JournalStore.open(otherFolder, StoreOptions.defaults())) {
+    void aMigrationReplacesAClusterOnlyOnRequest() {
+        try (Store source = journal(); Store target = open(otherJournal())) {
             add(source, "a");
             add(target, "b");
         }
-        StoreMaintenance maintenance = maintenance(InstantSource.system());
 
-        assertThatThrownBy(() -> maintenance.migrate(maintenance.journal(), new StoreSite.Journal(otherFolder), false))
-                .hasMessageContaining("already holds a cluster");
+        assertThatThrownBy(() -> migrateTo(otherJournal())).hasMessageContaining("already holds a cluster");
     }
 
-    @Test
-    void aWriteDuringAMigrationFailsItAndLeavesTheSourceInUse() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"true, was written to meanwhile", "false, does not hold what was just written"})
+    void aWriteDuringAMigrationFailsItAndLeavesTheSourceInUse(boolean toSource, String refusal) throws IOException {
         try (Store store = journal()) {
             add(store, "a");
         }
-        // The migration first reads the clock when it has read its source.
-        StoreMaintenance maintenance = maintenance(() -> {
-            try (Store store = journal()) {
-                add(store, "late-" + store.view().revision());
+        StoreSite target = afterReplacement(otherJournal(), () -> {
+            try (Store store = toSource ? journal() : open(otherJournal())) {
+                add(store, "late");
             }
-            return Instant.parse("2027-03-01T12:00:00Z");
         });
-        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
 
-        assertThatThrownBy(() -> maintenance.migrate(maintenance.journal(), other, false))
-                .hasMessageContaining("was written to meanwhile");
+        assertThatThrownBy(() -> migrateTo(target)).hasMessageContaining(refusal);
         start(new Storage.Journal());
+    }
+
+    /** The same site, which runs the action as soon as its contents have been replaced. */
+    private static StoreSite afterReplacement(StoreSite site, Runnable action) {
+        return (StoreSite) Proxy.newProxyInstance(StoreSite.class.getClassLoader(), new Class<?>[]{StoreSite.class},
+                (_, method, arguments) -> {
+                    Object result = method.invoke(site, arguments);
+                    if (method.getName().equals("replaceWith")) {
+                        action.run();
+                    }
+                    return result;
+                });
     }
 
     @Test
@@ -316,12 +338,10 @@ class StoreCommandTest {
                             {"metadata": {"name": "first-host"}, "status": {"nodeInfo": {"kubeletVersion": "v1+highlander"}}}""",
                     Map.of()))).join();
         }
-        StoreMaintenance maintenance = maintenance(InstantSource.system());
-        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
 
-        maintenance.migrate(maintenance.journal(), other, false);
+        migrateTo(otherJournal());
 
-        NodeName name = new NodeName(home(), other.read().orElseThrow().root());
+        NodeName name = new NodeName(home(), otherJournal().read().orElseThrow().root());
         assertThat(name.inSharedStore("second-host", () -> true)).isEqualTo("first-host");
     }
 
@@ -378,10 +398,10 @@ class StoreCommandTest {
     @Test
     void aMigratedJournalIsRefusedEvenAfterItsRemovalUntilObjectsAreBroughtBack() throws IOException {
         String file = backUp(store -> add(store, "a"));
-        StoreMaintenance maintenance = maintenance(InstantSource.system());
-        StoreSite other = new StoreSite.Journal(folder.resolve("other/store"));
+        StoreMaintenance maintenance = maintenance();
+        StoreSite other = otherJournal();
 
-        maintenance.migrate(maintenance.journal(), other, false);
+        migrateTo(other);
 
         String refusal = "were migrated to " + other;
         assertThatThrownBy(() -> start(new Storage.Journal())).hasMessageContaining(refusal);
