@@ -89,7 +89,7 @@
     <jakarta-mail.version>2.1.5</jakarta-mail.version>
     <japicmp.version>1.1.0</japicmp.version>
     <jetty.version>12.1.16</jetty.version>
-    <jib.version>0.28.1</jib.version>
+    <jib.version>0.28.4</jib.version>
     <jqwik.version>1.10.1</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
     <!-- The starter is compiled against the oldest supported versions; an application's BOM replaces them. -->
@@ -116,6 +116,8 @@
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <re2j.version>1.9</re2j.version>
     <ratis.version>3.3.1</ratis.version>
+    <!-- Ratis' shaded gRPC and Netty. Ratis 3.3.1 asks for 1.1.0, whose Netty has known faults in TLS and HTTP/2. -->
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>3.2</snakeyaml.version>
 
@@ -470,6 +472,11 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-grpc</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-thirdparty-misc</artifactId>
+        <version>${ratis-thirdparty.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
