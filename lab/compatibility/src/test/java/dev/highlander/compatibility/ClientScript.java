@@ -2,6 +2,7 @@ package dev.highlander.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.highlander.io.FileTree;
 import dev.highlander.testsupport.ChildProcesses;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,9 +42,12 @@ record ClientScript(String language, String file, List<String> interpreters, Lis
      */
     void prepare(Path folder) throws IOException, InterruptedException {
         copy(file, folder);
-        if (equals(JAVASCRIPT) && !Files.exists(folder.resolve("node_modules"))) {
+        if (equals(JAVASCRIPT)) {
+            // An earlier installation may have been interrupted. npm's cache saves the downloads.
+            FileTree.delete(folder.resolve("node_modules"));
             copy("package.json", folder);
-            run(folder, List.of("npm", "install", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error"));
+            run(folder, List.of("npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts",
+                    "--loglevel=error"));
         }
     }
 

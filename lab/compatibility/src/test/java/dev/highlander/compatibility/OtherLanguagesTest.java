@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SharedCluster.class)
 @Tag("long")
 class OtherLanguagesTest {
-    /** Kept between runs, so that npm packages are downloaded only once. */
     private static final Path FOLDER = Path.of("target/clients");
 
     private final RunningCluster cluster;
