@@ -174,6 +174,29 @@ abstract class GateContract {
         assertThat(Files.exists(host.epoch.resolve("ended"))).isNotEqualTo(orderly);
     }
 
+    /** Once the stop signal has ended its parent, such a child looks like a daemon. The command of {@code su} is one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "USR1"})
+    void aHostRunsChildInASessionOfItsOwnGetsTheStopSignalAndKeepsTheEpochInUse(String stopSignal) throws Exception {
+        HostRig host = new HostRig(rig);
+        host.grantForAnHour();
+        host.useStopSignal(stopSignal);
+        String child = "trap \": >signalled\" " + stopSignal
+                + "; : >started; until [ -e go ]; do sleep 0.05; done; : >finished";
+        host.running("a", "EXCLUSIVE_RUN",
+                "echo $$ >main; echo $PPID >gate.pid; setsid -w sh -c '" + child + "'; true");
+
+        host.grant(HostRig.EPOCH, HOUR, "stop");
+        signal(Long.parseLong(rig.read("gate.pid")), "CHLD");
+
+        rig.awaitFile("signalled");
+        eventually().until(() -> rig.hasEnded("main"));
+        assertThat(host.isInUse()).isTrue();
+        Files.createFile(rig.folder.resolve("go"));
+        assertThat(host.exit("a")).startsWith(Gate.LEASE_LOST + " ");
+        assertThat(rig.folder.resolve("finished")).exists();
+    }
+
     @Test
     void aSessionThatAHostProgramHasStartedIsOnTheFuseBeforeTheDeadline() throws Exception {
         HostRig host = new HostRig(rig);

@@ -20,6 +20,7 @@ final class HostRig {
     private final GateRig rig;
     /** Guarded by this. */
     private boolean renewing = true;
+    private String stopSignal = "TERM";
 
     HostRig(GateRig rig) throws IOException {
         this.rig = rig;
@@ -52,6 +53,11 @@ final class HostRig {
         grant(EPOCH, GateRig.HOUR, "run");
     }
 
+    /** Applies to the programs that start from now on. */
+    void useStopSignal(String name) {
+        stopSignal = name;
+    }
+
     /** Starts a script in the test's folder, as from a node that ignores some signals. Returns its reaper. */
     Process start(String attempt, String mode, String script) throws IOException {
         Path directory = Files.createDirectory(rig.folder.resolve(attempt));
@@ -60,7 +66,7 @@ final class HostRig {
                 String.join("\0", "d" + rig.folder, "ePATH=" + System.getenv("PATH"), "csh", "c-c", "c" + script, ""));
         return rig.start(List.of("sh", "-c", "trap '' HUP INT QUIT PIPE; exec \"$@\"", "sh",
                 rig.tools.program().toString(), "host",
-                directory.toString(), mode, "6000", "TERM", "--lease", epoch.toString(), Long.toString(EPOCH),
+                directory.toString(), mode, "6000", stopSignal, "--lease", epoch.toString(), Long.toString(EPOCH),
                 Long.toString(LEASE)));
     }
 
